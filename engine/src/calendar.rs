@@ -150,8 +150,7 @@ impl Reader {
             if let Some(row) = self.shared.rates.row(offering.rate_plan.0) {
                 words.clear();
                 for part in row.parts(from, count) {
-                    // Acquire: as above; an overlay that a word refers to is visible.
-                    let part = part.iter().map(|slot| RateWord(slot.load(Ordering::Acquire)));
+                    let part = part.iter().map(|slot| RateWord(row.load(slot)));
                     words.extend(part.map(|word| word.over(offering.limits)));
                 }
                 let records = stay::find_records(&self.shared, hotel, offering, false);

@@ -7,11 +7,11 @@
 
 use std::hash::{BuildHasher, Hash};
 use std::sync::Arc;
-use std::sync::atomic::Ordering;
 
 use xxhash_rust::xxh3::xxh3_128;
 
 use crate::codec::{Encode, encode_into};
+use crate::inventory::{Rows, Word};
 use crate::outcome::Outcome;
 use crate::state::Writer;
 use crate::storage::Table;
@@ -120,10 +120,10 @@ impl Writer {
                 (self.now_ms, shared.window(), shared.settings()),
                 self.digest_of_retiring(),
             )]),
-            cells: Self::words(shared.room_types.len(), |row| shared.cells.row(row))
+            cells: Self::words(shared.room_types.len(), &shared.cells)
                 .wrapping_add(Sum::of(self.closures.iter()))
                 .wrapping_add(self.digest_out_of_order()),
-            rates: Self::words(shared.rate_plans.len(), |row| shared.rates.row(row))
+            rates: Self::words(shared.rate_plans.len(), &shared.rates)
                 .wrapping_add(self.digest_overlays()),
             catalogue: self.digest_catalogue(),
             holds: Sum::of_table(&shared.holds, |_, record| {
@@ -150,16 +150,11 @@ impl Writer {
         }
     }
 
-    fn words<'a>(
-        rows: u32,
-        row: impl Fn(u32) -> Option<crate::inventory::Row<'a, crate::sync::AtomicU64>>,
-    ) -> u128 {
+    fn words(count: u32, rows: &Rows<impl Word>) -> u128 {
         let mut sum = Sum::default();
-        for number in 0..rows {
-            let Some(row) = row(number) else { continue };
-            for (slot, word) in row.nights(crate::Night(0), u16::MAX).enumerate() {
-                // Relaxed: the writer itself reads.
-                let word = word.load(Ordering::Relaxed);
+        for number in 0..count {
+            let Some(row) = rows.row(number) else { continue };
+            for (slot, word) in row.words(crate::Night(0), u16::MAX).enumerate() {
                 if word != 0 {
                     sum.add(&(number, slot as u64, word));
                 }

@@ -9,7 +9,6 @@
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
-use std::sync::atomic::Ordering;
 
 use crate::ari::{Line, Target};
 use crate::catalogue::{Hotel, RatePlan, RoomType};
@@ -17,11 +16,10 @@ use crate::civil::{LogTimeMs, Night};
 use crate::command::Allot;
 use crate::event::{Replaced, Run};
 use crate::ids::{HotelIx, PartnerId, RatePlanId, RatePlanIx, RoomTypeId, RoomTypeIx};
-use crate::inventory::{Given, Rows};
+use crate::inventory::{Given, Rows, Word};
 use crate::limits::OVERLAY_NIGHTS_MAX;
 use crate::outcome::Outcome;
 use crate::state::{Bounds, Reader, State, Writer};
-use crate::sync::AtomicU64;
 
 /// The only hotel of a copy.
 const HOTEL: HotelIx = HotelIx(0);
@@ -237,12 +235,11 @@ impl Positions {
     }
 }
 
-fn fill(rows: &Rows<AtomicU64>, at: u32, words: impl Iterator<Item = (Night, u64)>) -> Option<()> {
+fn fill(rows: &Rows<impl Word>, at: u32, words: impl Iterator<Item = (Night, u64)>) -> Option<()> {
     rows.grow(at);
     let row = rows.row(at)?;
     for (night, word) in words {
-        // Relaxed: no other thread has the copy yet.
-        row.slot(night)?.store(word, Ordering::Relaxed);
+        row.store(row.slot(night)?, word);
     }
     Some(())
 }

@@ -7,8 +7,6 @@
 
 mod cells;
 
-use std::sync::atomic::Ordering;
-
 use self::cells::Cells;
 use super::{Change, Line, LineRefusal, Rules, Target};
 use crate::catalogue::RatePlan;
@@ -16,10 +14,9 @@ use crate::catalogue::stay_rules::is_below;
 use crate::civil::Night;
 use crate::event::{Event, Run, Runs};
 use crate::ids::RatePlanIx;
-use crate::inventory::Row;
+use crate::inventory::{Row, Word};
 use crate::rates::{Dated, DatedRules, RateWord, derived};
 use crate::state::{Reader, Shared};
-use crate::sync::AtomicU64;
 
 /// What a line will change, after all its nights were checked.
 #[derive(Debug, Default)]
@@ -52,23 +49,18 @@ impl Patch {
     }
 
     /// Whether it changes a word of the line. Usually the first one tells.
-    fn changes(self, row: Row<'_, AtomicU64>, line: &Line) -> bool {
-        let is_changed = |slot: &AtomicU64| {
-            // Relaxed: only the writer stores.
-            let before = slot.load(Ordering::Relaxed);
-            self.apply(before) != before
-        };
-        let mut slots = row.nights(line.from, line.span()).zip(line.from.until(line.to.plus(1)));
-        slots.any(|(slot, night)| is_changed(slot) && line.days.contains(night))
+    fn changes(self, row: Row<'_, impl Word>, line: &Line) -> bool {
+        let mut words = row.words(line.from, line.span()).zip(line.from.until(line.to.plus(1)));
+        words.any(|(word, night)| self.apply(word) != word && line.days.contains(night))
     }
 }
 
 /// Visits the slots of a line's nights in order.
 #[inline]
-fn walk<'a>(
-    row: Row<'a, AtomicU64>,
+fn walk<'a, A>(
+    row: Row<'a, A>,
     line: &Line,
-    mut visit: impl FnMut(Night, &'a AtomicU64) -> Result<(), LineRefusal>,
+    mut visit: impl FnMut(Night, &'a A) -> Result<(), LineRefusal>,
 ) -> Result<(), LineRefusal> {
     let every = line.days.is_all();
     let mut night = line.from;
@@ -170,12 +162,11 @@ impl Changes {
         runs
     }
 
-    fn store_words(&self, row: Row<'_, AtomicU64>, line: &Line, mut runs: Runs<'_, RateWord>) {
+    fn store_words(&self, row: Row<'_, impl Word>, line: &Line, mut runs: Runs<'_, RateWord>) {
         let patch = word_patch(&line.change);
         let stored = walk(row, line, |night, slot| {
-            // Relaxed load: only the writer stores. Release store: pairs with the readers' Acquire.
-            let before = slot.load(Ordering::Relaxed);
-            slot.store(patch.apply(before), Ordering::Release);
+            let before = row.load(slot);
+            row.store(slot, patch.apply(before));
             runs.note(night, RateWord(before & !patch.keep), RateWord(patch.set));
             Ok(())
         });
@@ -183,9 +174,8 @@ impl Changes {
         debug_assert!(stored.is_ok(), "storing refuses nothing");
         for (night, rules) in &self.overlay {
             let Some(slot) = row.slot(*night) else { continue };
-            // As above.
-            let word = RateWord(slot.load(Ordering::Relaxed)).with_overlaid(!rules.is_empty());
-            slot.store(word.0, Ordering::Release);
+            let word = RateWord(row.load(slot)).with_overlaid(!rules.is_empty());
+            row.store(slot, word.0);
         }
     }
 }
@@ -226,8 +216,7 @@ fn check_words(shared: &Shared, line: &Line, plan: &RatePlan) -> Result<bool, Li
     let defaults = plan.draft.rules.limits();
     let mut changes = false;
     walk(row, line, |_, slot| {
-        // Relaxed: only the writer stores.
-        let before = slot.load(Ordering::Relaxed);
+        let before = row.load(slot);
         let after = patch.apply(before);
         changes |= after != before;
         let word = RateWord(after).over(defaults);

@@ -150,8 +150,7 @@ impl<'a> Window<'a> {
         }
         let row = shared.rates.row(offering.rate_plan.0)?;
         self.words.clear();
-        // Acquire: as above.
-        let words = row.nights(self.first, nights + 1).map(|slot| slot.load(Ordering::Acquire));
+        let words = row.words(self.first, nights + 1);
         self.words.extend(words.map(|word| RateWord(word).over(offering.limits)));
         Some(())
     }

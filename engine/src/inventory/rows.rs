@@ -8,17 +8,22 @@
 //!
 //! **Invariant**: only the writer allocates and (for cells and rates) stores; readers only load.
 
+mod capture;
+mod words;
+
 use std::sync::OnceLock;
 use std::sync::atomic::Ordering;
 
+pub use self::capture::Page;
+pub use self::words::Word;
 use crate::civil::Night;
 use crate::limits::{HORIZON_NIGHTS_MAX, SPARE_NIGHTS};
 use crate::prefetch::prefetch;
-use crate::storage::{Arena, Aside, Marked, Slot};
+use crate::storage::{Arena, Aside, Slot};
 use crate::sync::{AtomicU32, AtomicU64, SCHEDULED};
 
 /// Rows of one segment. 8,192 × 752 nights × 8 bytes = 49 MB of address space; memory is used one
-/// huge page at a time, as rows are first written.
+/// page at a time, as nights are first written.
 const SEGMENT_ROWS: usize = if SCHEDULED { 4 } else { 8_192 };
 
 /// Nights of a row that lie together: one cache line of 64-bit words.
@@ -29,30 +34,24 @@ const GROUP_ROWS: usize = if SCHEDULED { 4 } else { 256 };
 /// of a row would fall into the same set of the processor's cache.
 const STRIDE: usize = (GROUP_ROWS + 1) * TILE;
 
-/// Rows of a page, which a capture copies as a whole: eight nights of each row.
-const PAGE_ROWS: usize = if SCHEDULED { 2 } else { 32 };
-
 /// All calendars of one kind.
 pub struct Rows<A> {
-    segments: Box<[OnceLock<Arena<A>>]>,
+    segments: Box<[OnceLock<Segment<A>>]>,
     ring: OnceLock<u16>,
     /// Only rows before this one can exist.
     grown: AtomicU32,
     aside: Aside<Box<[u64]>>,
 }
 
-/// Some nights of neighbouring rows, as they were at the mark of a capture.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Page {
-    pub first_row: u32,
-    /// The slot of the first night in the ring.
-    pub first_slot: u16,
-    /// [`Rows::RING_PART`] slots of each row, row after row.
-    pub words: Box<[u64]>,
+struct Segment<A> {
+    slots: Arena<A>,
+    /// The words that do not fit their slots.
+    wide: OnceLock<Arena<AtomicU64>>,
 }
 
 /// One row: the nights of one room type or rate plan.
 pub struct Row<'a, A> {
+    segment: &'a Segment<A>,
     /// From the row's first tile to the end of its group.
     slots: &'a [A],
     /// Length of the ring in nights, a multiple of `TILE`.
@@ -133,7 +132,10 @@ impl<A: Slot> Rows<A> {
         let Some(&ring) = self.ring.get() else { return false };
         let Some(segment) = self.segments.get(row as usize / SEGMENT_ROWS) else { return false };
         let groups = SEGMENT_ROWS / GROUP_ROWS;
-        segment.get_or_init(|| Arena::of(groups * group_slots(usize::from(ring))));
+        segment.get_or_init(|| Segment {
+            slots: Arena::of(groups * group_slots(usize::from(ring))),
+            wide: OnceLock::new(),
+        });
         // Relaxed: only the writer reads it.
         self.grown.fetch_max(row.saturating_add(1), Ordering::Relaxed);
         true
@@ -177,113 +179,8 @@ impl<A: Slot> Rows<A> {
         let segment = self.segments.get(row as usize / SEGMENT_ROWS)?.get()?;
         let row = row as usize % SEGMENT_ROWS;
         let start = row / GROUP_ROWS * group;
-        let slots = segment.get(start + row % GROUP_ROWS * TILE..start + group)?;
-        Some(Row { slots, ring })
-    }
-}
-
-/// For captures: reads the calendars as of the mark while the writer continues.
-impl Rows<AtomicU64> {
-    /// Nights of a row that lie in one [`Page`].
-    pub const RING_PART: u16 = 8;
-
-    /// Saves `count` nights from `from` on if a capture needs them. Called before storing there.
-    #[inline]
-    pub(crate) fn keep(&self, row: u32, from: Night, count: u16) {
-        if self.aside.is_marked() {
-            self.keep_pages(row, from, count);
-        }
-    }
-
-    #[cold]
-    #[inline(never)]
-    fn keep_pages(&self, row: u32, from: Night, count: u16) {
-        let Some(&ring) = self.ring.get() else { return };
-        let (ring, tile) = (usize::from(ring), TILE);
-        let first = usize::from(from.0) % ring;
-        let count = usize::from(count).min(ring);
-        let rows = row as usize / PAGE_ROWS * (ring / tile);
-        let mut at = first;
-        while at < first + count {
-            let page = rows + at % ring / tile;
-            self.aside.keep(page, || self.copy(page).unwrap_or_default());
-            at = at / tile * tile + tile;
-        }
-    }
-
-    /// The current words of a page.
-    fn copy(&self, page: usize) -> Option<Box<[u64]>> {
-        let (row, slot) = self.place(page)?;
-        let ring = usize::from(*self.ring.get()?);
-        let segment = self.segments.get(row / SEGMENT_ROWS)?.get()?;
-        let row = row % SEGMENT_ROWS;
-        let group = row / GROUP_ROWS * group_slots(ring);
-        let start = group + slot / TILE * STRIDE + row % GROUP_ROWS * TILE;
-        let slots = segment.get(start..start + PAGE_ROWS * TILE)?;
-        // Acquire: pairs with the writer's Release. Whoever sees a store made after the mark also
-        // sees the page that was saved before it.
-        Some(slots.iter().map(|slot| slot.load(Ordering::Acquire)).collect())
-    }
-
-    /// The first row and slot of a page.
-    fn place(&self, page: usize) -> Option<(usize, usize)> {
-        let tiles = usize::from(*self.ring.get()?) / TILE;
-        Some((page / tiles * PAGE_ROWS, page % tiles * TILE))
-    }
-
-    /// Calls `each` with every page that was not all zeros at the mark. Only once for each capture.
-    pub(crate) fn captured<E>(
-        &self,
-        capture: u64,
-        mut each: impl FnMut(Page) -> Result<(), E>,
-    ) -> Result<(), E> {
-        for page in 0..self.aside.end() {
-            let now = self.copy(page);
-            let words = self.aside.take(capture, page).or(now).unwrap_or_default();
-            let Some((row, slot)) = self.place(page) else { continue };
-            let (Ok(first_row), Ok(first_slot)) = (u32::try_from(row), u16::try_from(slot)) else {
-                continue;
-            };
-            if words.iter().any(|&word| word != 0) {
-                each(Page { first_row, first_slot, words })?;
-            }
-        }
-        self.aside.finish();
-        Ok(())
-    }
-
-    /// Stores a captured page while a state is loaded. Returns false if a row does not exist or the
-    /// page does not fit the ring.
-    pub(crate) fn restore(&self, page: &Page) -> bool {
-        let rows = page.words.chunks(usize::from(Self::RING_PART));
-        let end = u32::try_from(rows.len()).ok().and_then(|rows| page.first_row.checked_add(rows));
-        let Some(end) = end else { return false };
-        (page.first_row..end).zip(rows).all(|(row, words)| {
-            if words.iter().all(|&word| word == 0) {
-                return true;
-            }
-            let nights = u16::try_from(words.len()).unwrap_or(u16::MAX);
-            let Some(row) = self.row(row) else { return false };
-            let fits = usize::from(page.first_slot) + words.len() <= row.ring;
-            for (slot, &word) in row.nights(Night(page.first_slot), nights).zip(words) {
-                // Relaxed: there are no readers before the state is loaded.
-                slot.store(word, Ordering::Relaxed);
-            }
-            fits
-        })
-    }
-}
-
-impl Marked for Rows<AtomicU64> {
-    fn mark(&self, capture: u64) {
-        let tiles = self.ring.get().map_or(0, |&ring| usize::from(ring) / TILE);
-        // Relaxed: only the writer stores it.
-        let rows = self.grown.load(Ordering::Relaxed) as usize;
-        self.aside.begin(capture, rows.div_ceil(PAGE_ROWS) * tiles);
-    }
-
-    fn unmark(&self) {
-        self.aside.finish();
+        let slots = segment.slots.get(start + row % GROUP_ROWS * TILE..start + group)?;
+        Some(Row { segment, slots, ring })
     }
 }
 
@@ -341,7 +238,7 @@ impl<'a, A> Row<'a, A> {
         count: u16,
     ) -> impl Iterator<Item = &'a A> + Clone + use<'a, A> {
         // Slot by slot: for the few nights of a stay, this is much less work than flattening parts.
-        let Self { slots, ring } = *self;
+        let Self { slots, ring, .. } = *self;
         let first = usize::from(from.0) % ring;
         (first..first + usize::from(count).min(ring)).map_while(move |at| {
             let at = if at < ring { at } else { at - ring };

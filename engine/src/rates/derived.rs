@@ -6,7 +6,6 @@
 //! parent's word of the same night, or no price if the plan does not admit the result.
 
 use std::sync::Arc;
-use std::sync::atomic::Ordering;
 
 use crate::catalogue::{Derivation, RatePlan, RoomType};
 use crate::civil::{Night, Weekdays};
@@ -148,10 +147,9 @@ fn rewrite(
     let price_of = |word: RateWord| RateWord(word.0 ^ word.without_price().0);
     shared.rates.keep(plan.ix.0, from, to.0.saturating_sub(from.0).saturating_add(1));
     for night in from.until(to.plus(1)) {
-        let (Some(parent), Some(slot)) = (parent.slot(night), row.slot(night)) else { continue };
-        // Relaxed: only the writer stores.
-        let listed = RateWord(parent.load(Ordering::Relaxed)).price();
-        let before = RateWord(slot.load(Ordering::Relaxed));
+        let (Some(source), Some(slot)) = (parent.slot(night), row.slot(night)) else { continue };
+        let listed = RateWord(parent.load(source)).price();
+        let before = RateWord(row.load(slot));
         let price = listed.and_then(|listed| derivation.by.of(listed));
         let after = match price.filter(|price| plan.draft.admits_price(*price)) {
             Some(price) => before.with_price(price),
@@ -159,8 +157,7 @@ fn rewrite(
         };
         prices.note(night, price_of(before), price_of(after));
         if after != before {
-            // Release: readers see the night whole.
-            slot.store(after.0, Ordering::Release);
+            row.store(slot, after.0);
         }
     }
     prices.finish();

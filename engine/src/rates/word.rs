@@ -17,11 +17,11 @@ use crate::money::Amount;
 
 const PRICE_BITS: u32 = 32;
 const LIMIT_BITS: u32 = 6;
-const MIN_ARRIVAL_AT: u32 = PRICE_BITS;
+pub(super) const MIN_ARRIVAL_AT: u32 = PRICE_BITS;
 const MAX_ARRIVAL_AT: u32 = MIN_ARRIVAL_AT + LIMIT_BITS;
 const MIN_THROUGH_AT: u32 = MAX_ARRIVAL_AT + LIMIT_BITS;
 const MAX_THROUGH_AT: u32 = MIN_THROUGH_AT + LIMIT_BITS;
-const FLAGS_AT: u32 = MAX_THROUGH_AT + LIMIT_BITS;
+pub(super) const FLAGS_AT: u32 = MAX_THROUGH_AT + LIMIT_BITS;
 const FLAGS_BITS: u32 = 8;
 const CLOSED: u64 = 1 << FLAGS_AT;
 const CLOSED_TO_ARRIVAL: u64 = 1 << (FLAGS_AT + 1);

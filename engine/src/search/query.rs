@@ -277,8 +277,7 @@ impl Reader {
     ) -> Option<(Amount, bool)> {
         let query = asked.query;
         let row = self.shared.rates.row_for(offering.rate_plan.0, asked.span)?;
-        // Acquire: pairs with the writer's Release, so that a plan-night is seen whole.
-        let words = row.over(asked.span).flatten().map(|slot| slot.load(Ordering::Acquire));
+        let words = row.words_over(asked.span);
         let words = words.map(|word| RateWord(word).over(offering.limits));
         let Open { sum, overlaid } = stay::fold(query.stay.nights(), words)?;
         if overlaid || offering.watches_clock {

@@ -18,7 +18,7 @@
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
 
-use crate::catalogue::Hotel;
+use crate::catalogue::{Hotel, HotelStatus};
 use crate::civil::Night;
 use crate::few::Few;
 use crate::ids::{HotelIx, RatePlanIx, RoomTypeIx};
@@ -167,13 +167,14 @@ impl Summaries {
 
     /// Publishes a hotel's description by `publish`. Its summaries refer to the positions of its
     /// offerings, so searches that began before do not use them.
-    fn publish(&self, hotel: HotelIx, is_new: bool, publish: impl FnOnce()) {
+    fn publish(&self, hotel: HotelIx, was_on_sale: bool, publish: impl FnOnce()) {
         // Relaxed: only the writer changes it.
         let version = self.catalogue.load(Ordering::Relaxed);
         // Release: whoever sees the description, or a summary made from it, sees an odd version.
         self.catalogue.store(version + 1, Ordering::Release);
         publish();
-        if !is_new {
+        // Searches make no summaries of a hotel that is not on sale.
+        if was_on_sale {
             self.forget(hotel, Night(0), u16::MAX);
         } else if !SCHEDULED {
             // Without a row, as under a model checker, searches read the calendars.
@@ -203,13 +204,14 @@ impl Summaries {
 impl Shared {
     /// Puts a new hotel where searches find it.
     pub(crate) fn place(&self, hotel: &Hotel) {
-        self.summaries.publish(hotel.ix, true, || self.places.place(hotel, None));
+        self.summaries.publish(hotel.ix, false, || self.places.place(hotel, None));
     }
 
     /// Replaces a hotel's record and places it. Both are one change for the summaries, because a
     /// search by id takes the offerings from the record.
     pub(crate) fn replace_hotel(&self, hotel: &Arc<Hotel>, before: Option<&Hotel>) {
-        self.summaries.publish(hotel.ix, before.is_none(), || {
+        let was_on_sale = before.is_some_and(|before| before.status == HotelStatus::Live);
+        self.summaries.publish(hotel.ix, was_on_sale, || {
             self.hotels.replace(hotel.ix.0, Arc::clone(hotel));
             self.places.place(hotel, before);
         });

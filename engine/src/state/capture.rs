@@ -33,10 +33,10 @@ use crate::codec::{Encode, encode_into};
 use crate::command::Principal;
 use crate::event::Position;
 use crate::ids::{BlockId, HoldId, WaitId};
-use crate::inventory::{Page, Rows};
+use crate::inventory::{Page, Rows, Word};
 use crate::state::closures::Closures;
 use crate::storage::{Kept, Marked, Table};
-use crate::sync::{AtomicU32, AtomicU64};
+use crate::sync::AtomicU32;
 use crate::version::Versioned;
 
 /// Items of a list in one record.
@@ -269,7 +269,7 @@ impl Capture {
     fn write_calendar<E>(
         &self,
         part: Part,
-        rows: &Rows<AtomicU64>,
+        rows: &Rows<impl Word>,
         out: &mut Out<impl FnMut(Part, &[u8]) -> Result<(), E>>,
     ) -> Result<(), E> {
         rows.captured(self.number, |page| out.page(part, &page))

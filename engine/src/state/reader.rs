@@ -221,8 +221,7 @@ impl Reader {
         let count = end.0.saturating_sub(from.0);
         row.nights(from, count)
             .zip(from.until(end))
-            // Acquire: pairs with the writer's Release.
-            .map(|(slot, night)| (night, RateWord(slot.load(Ordering::Acquire))))
+            .map(|(slot, night)| (night, RateWord(row.load(slot))))
             .collect()
     }
 }

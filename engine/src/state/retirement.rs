@@ -3,16 +3,12 @@
 //! **Invariant**: a night enters the window only after its slot was zeroed. If zeroing falls behind
 //! by more than the spare nights, the end of the horizon waits for it.
 
-use std::sync::atomic::Ordering;
-
 use super::Writer;
 use crate::civil::Night;
 use crate::event::Event;
 use crate::ids::RoomTypeIx;
-use crate::inventory::{Row, Rows};
+use crate::inventory::{Rows, Word};
 use crate::limits::{RETIRE_WORDS_MAX, SPARE_NIGHTS};
-use crate::prefetch::prefetch;
-use crate::sync::AtomicU64;
 
 /// The cost of reaching a row, in words. An entry of the plan's overlay costs one word more.
 const ROW_WORDS: u32 = 8;
@@ -96,30 +92,18 @@ impl Writer {
 
     /// Zeroes the nights of the pass in its next row. Returns the cost in words.
     fn retire_row(&mut self, pass: Pass) -> u32 {
-        let later = self.calendar_row(pass.row.saturating_add(ROWS_AHEAD));
-        if let Some(slot) = later.and_then(|row| row.slot(pass.from)) {
-            prefetch(slot);
-        }
         let nights = pass.to.0.saturating_sub(pass.from.0);
-        match pass.row.checked_sub(self.shared.room_types.len()) {
-            None => {
-                self.shared.cells.keep(pass.row, pass.from, nights);
-                self.shared.remember(RoomTypeIx(pass.row), pass.from, nights);
-            }
-            Some(plan) => self.shared.rates.keep(plan, pass.from, nights),
-        }
-        if let Some(row) = self.calendar_row(pass.row) {
-            for slot in row.nights(pass.from, nights) {
-                // Release: pairs with the readers' Acquire. The window's end moves only afterwards.
-                slot.store(0, Ordering::Release);
-            }
-        }
-        let plan = pass.row.checked_sub(self.shared.room_types.len());
-        if plan.is_none() {
+        // A new room type moves the plans' rows up, so a pass may visit a row twice but misses none.
+        let entries = if let Some(plan) = pass.row.checked_sub(self.shared.room_types.len()) {
+            zero(&self.shared.rates, plan, pass.from, nights);
+            self.retire_overlay(plan, pass.to)
+        } else {
+            self.shared.remember(RoomTypeIx(pass.row), pass.from, nights);
+            zero(&self.shared.cells, pass.row, pass.from, nights);
             // Without rooms, the rates do not matter.
             self.shared.forget_rooms(RoomTypeIx(pass.row), pass.from, nights);
-        }
-        let entries = plan.map_or(0, |plan| self.retire_overlay(plan, pass.to));
+            0
+        };
         ROW_WORDS + u32::from(nights) + u32::try_from(entries).unwrap_or(u32::MAX)
     }
 
@@ -135,15 +119,11 @@ impl Writer {
         }
         entries
     }
+}
 
-    /// A row of all calendars, numbered as one list. A new room type moves the plans' rows up, so a
-    /// pass may visit a row twice but never misses one.
-    fn calendar_row(&self, row: u32) -> Option<Row<'_, AtomicU64>> {
-        let cells = self.shared.room_types.len();
-        let (calendar, row): (&Rows<AtomicU64>, u32) = match row.checked_sub(cells) {
-            None => (&self.shared.cells, row),
-            Some(row) => (&self.shared.rates, row),
-        };
-        calendar.row(row)
+fn zero(rows: &Rows<impl Word>, row: u32, from: Night, nights: u16) {
+    if let Some(later) = rows.row(row.saturating_add(ROWS_AHEAD)) {
+        later.prefetch(from, 1);
     }
+    rows.retire(row, from, nights);
 }

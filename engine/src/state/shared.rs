@@ -32,7 +32,7 @@ use crate::limits::{HOTELS_MAX, RATE_PLANS_MAX, ROOM_TYPES_MAX};
 use crate::promo::Promo;
 use crate::quote::Taxes;
 use crate::quote::tax;
-use crate::rates::Overlays;
+use crate::rates::{Overlays, PackedRate};
 use crate::search::{Places, Summaries};
 use crate::storage::{Ids, Marked, Marks, Slots, Table};
 use crate::sync::{AtomicU32, AtomicU64};
@@ -58,7 +58,7 @@ pub struct Shared {
     /// The first night that can be written and the one after the last, packed `first << 16 | end`.
     window: AtomicU64,
     pub(crate) cells: Rows<AtomicU64>,
-    pub(crate) rates: Rows<AtomicU64>,
+    pub(crate) rates: Rows<PackedRate>,
     pub(crate) overlays: Overlays,
     pub(crate) out_of_order: Table<RoomTypeIx, OutOfOrder>,
     pub(crate) history: History,

@@ -149,8 +149,7 @@ pub fn find_rate_blockers(
     let limits = rate_plan.draft.rules.limits();
     // One more than the nights: the word of the departure.
     let words = row.nights(stay.check_in, stay.nights().saturating_add(1));
-    // Acquire: pairs with the writer's Release, so that a plan-night is seen whole.
-    let words = words.map(|slot| RateWord(slot.load(Ordering::Acquire)).over(limits));
+    let words = words.map(|slot| RateWord(row.load(slot)).over(limits));
     list_rate_blockers(layer, stay, words.clone(), blockers);
     // Most plans have no rule that depends on the clock. Asked here, where their record is at hand.
     if rate_plan.draft.rules.watches_clock() || words.clone().any(RateWord::overlaid) {

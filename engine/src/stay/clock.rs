@@ -1,8 +1,6 @@
 //! Rules that depend on when a stay is booked: advance rules, and the cut-off of each night. "Now"
 //! is log time, "today" is the hotel's date.
 
-use std::sync::atomic::Ordering;
-
 use super::Stay;
 use crate::catalogue::{Hotel, StayRules};
 use crate::civil::{LogTimeMs, Night};
@@ -140,8 +138,7 @@ pub fn is_barred_by_clock(shared: &Shared, rate_plan: RatePlanIx, moment: &Momen
     let Some(row) = shared.rates.row(rate_plan.0) else { return true };
     let words = row.nights(moment.stay.check_in, moment.stay.nights());
     let mut blockers = Vec::new();
-    // Acquire: pairs with the writer's Release, so that a plan-night is seen whole.
-    let words = words.map(|slot| RateWord(slot.load(Ordering::Acquire)));
+    let words = words.map(|slot| RateWord(row.load(slot)));
     moment.list_clock_blockers(shared, rate_plan, words, &mut blockers);
     !blockers.is_empty()
 }

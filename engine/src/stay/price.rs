@@ -3,7 +3,6 @@
 //! Reads the listed price of each night; `quote` adds service charge and taxes.
 
 use std::sync::Arc;
-use std::sync::atomic::Ordering;
 
 use super::{Pricing, Stay};
 use crate::catalogue::{Hotel, RatePlan};
@@ -164,8 +163,7 @@ pub fn list_nights(
     let mut prices = Few::default();
     let slots = row.nights(asked.stay.check_in, count);
     for (slot, night) in slots.zip(asked.stay.check_in.until(asked.stay.check_out)) {
-        // Acquire: pairs with the writer's Release, so that a plan-night is seen whole.
-        let word = RateWord(slot.load(Ordering::Acquire));
+        let word = RateWord(row.load(slot));
         prices.push(pricing.night(shared, word, night).ok()?);
     }
     let priced = if pricing.extra() == Amount::ZERO { 0 } else { prices.len() };

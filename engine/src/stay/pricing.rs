@@ -3,7 +3,6 @@
 //! `quote` adds service charge and taxes; `blockers` finds what else blocks a night.
 
 use std::sync::Arc;
-use std::sync::atomic::Ordering;
 
 use super::Stay;
 use crate::catalogue::{
@@ -138,8 +137,7 @@ impl<'a> Pricing<'a> {
         let layer = Layer::RatePlan(self.rate_plan);
         let slots = row.nights(stay.check_in, stay.nights());
         for (slot, night) in slots.zip(stay.check_in.until(stay.check_out)) {
-            // Acquire: pairs with the writer's Release, so that a plan-night is seen whole.
-            let word = RateWord(slot.load(Ordering::Acquire));
+            let word = RateWord(row.load(slot));
             if word.price().is_some()
                 && let Err(reason) = self.night(shared, word, night)
             {

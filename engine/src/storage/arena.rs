@@ -1,10 +1,11 @@
-//! Arenas: memory for calendars. It starts as zeros, never moves, and uses huge pages.
+//! Arenas: memory for calendars. It starts as zeros, never moves, and a page of it costs nothing
+//! until it is written.
 //!
-//! Calendars are accessed at random; with pages of 4 KiB nearly every access would also miss the
-//! TLB. What the slots mean is defined by the rows. **Invariant**: a slot's address is valid and
-//! the same for the arena's whole life.
+//! The pages are small, because a huge one would span nights with and without a price (ADR 0012).
+//! **Invariant**: a slot's address is valid and the same for the arena's whole life.
 #![allow(unsafe_code)] // Zeroed memory from the system, used as a slice of atomics.
 
+use crate::rates::PackedRate;
 use crate::sync::{AtomicU16, AtomicU64};
 
 /// What a slot can be: an atomic integer that starts at zero.
@@ -24,6 +25,13 @@ unsafe impl Slot for AtomicU64 {
     }
 }
 
+// SAFETY: as above; it is a transparent wrapper.
+unsafe impl Slot for PackedRate {
+    fn zero() -> Self {
+        Self::default()
+    }
+}
+
 // SAFETY: as above.
 unsafe impl Slot for AtomicU16 {
     fn zero() -> Self {
@@ -36,7 +44,7 @@ pub use boxed::Arena;
 #[cfg(not(any(not(target_os = "linux"), holdfast_sync = "loom", holdfast_sync = "shuttle")))]
 pub use mapped::Arena;
 
-/// Slots on the heap, for systems without huge pages and for the atomics of a model checker.
+/// Slots on the heap, for other systems than Linux and for the atomics of a model checker.
 #[cfg(any(not(target_os = "linux"), holdfast_sync = "loom", holdfast_sync = "shuttle"))]
 mod boxed {
     use super::Slot;
@@ -47,6 +55,8 @@ mod boxed {
         pub fn of(slots: usize) -> Self {
             Self((0..slots).map(|_| A::zero()).collect())
         }
+
+        pub fn release(&self, _: std::ops::Range<usize>, _: impl Fn(&A) -> bool) {}
     }
 
     impl<A> std::ops::Deref for Arena<A> {
@@ -62,12 +72,10 @@ mod boxed {
 #[cfg(not(any(not(target_os = "linux"), holdfast_sync = "loom", holdfast_sync = "shuttle")))]
 mod mapped {
     use std::alloc::{Layout, handle_alloc_error};
+    use std::ops::Range;
     use std::ptr::{self, NonNull};
 
     use super::Slot;
-
-    /// Bytes of a huge page on the machines we build for; on others it is just an alignment.
-    const HUGE_PAGE: usize = 2 << 20;
 
     pub struct Arena<A> {
         /// The start of the mapping, and its length in bytes.
@@ -85,8 +93,7 @@ mod mapped {
         /// Allocates `len` zeroed slots. Ends the process if the system has no memory, as any
         /// allocation does: nodes must not differ by it.
         pub fn of(len: usize) -> Self {
-            let bytes = len.max(1).saturating_mul(size_of::<A>());
-            let length = bytes.saturating_add(HUGE_PAGE);
+            let length = len.max(1).saturating_mul(size_of::<A>());
             let (access, kind) =
                 (libc::PROT_READ | libc::PROT_WRITE, libc::MAP_PRIVATE | libc::MAP_ANONYMOUS);
             // SAFETY: a new anonymous mapping where the system chooses touches nothing else.
@@ -95,13 +102,27 @@ mod mapped {
                 Some(mapping) if start != libc::MAP_FAILED => mapping,
                 _ => handle_alloc_error(Layout::new::<A>()),
             };
-            let aligned = start.map_addr(|at| at.next_multiple_of(HUGE_PAGE));
-            // SAFETY: `aligned..aligned + bytes` lies in the mapping, which is one huge page
-            // longer. This is only advice: without huge pages nothing changes.
-            unsafe { libc::madvise(aligned, bytes, libc::MADV_HUGEPAGE) };
-            // SAFETY: the address is not below that of the mapping, which is not null.
-            let slots = unsafe { NonNull::new_unchecked(aligned.cast::<A>()) };
-            Self { mapping: (mapping, length), slots, len }
+            // SAFETY: advice about exactly the new mapping, which changes no content.
+            unsafe { libc::madvise(start, length, libc::MADV_NOHUGEPAGE) };
+            Self { mapping: (mapping, length), slots: mapping.cast(), len }
+        }
+
+        /// Returns each page with one of these slots to the system, if all its slots are zero. Only
+        /// for a thread that alone stores to the arena: another one's store could be lost.
+        pub fn release(&self, slots: Range<usize>, is_zero: impl Fn(&A) -> bool) {
+            // SAFETY: it only reads a constant of the system.
+            let bytes = unsafe { libc::sysconf(libc::_SC_PAGESIZE) };
+            let Ok(bytes) = usize::try_from(bytes) else { return };
+            let per_page = bytes / size_of::<A>();
+            let pages = self.chunks_exact(per_page).take(slots.end.div_ceil(per_page));
+            for page in pages.skip(slots.start / per_page).filter(|page| page.iter().all(&is_zero))
+            {
+                // SAFETY: a whole page of this private mapping. It stays mapped and reads as zeros,
+                // which are valid slots.
+                unsafe {
+                    libc::madvise(page.as_ptr().cast_mut().cast(), bytes, libc::MADV_DONTNEED)
+                };
+            }
         }
     }
 

@@ -3,11 +3,9 @@
 //! It has the same ring layout as the calendar, and does not know what a word means.
 
 use std::ops::Range;
-use std::sync::atomic::Ordering;
 
 use crate::Night;
-use crate::inventory::{Row, Rows};
-use crate::sync::AtomicU64;
+use crate::inventory::{Row, Rows, Word};
 
 /// The words as they should be.
 #[derive(Debug, Default)]
@@ -19,7 +17,7 @@ pub(super) struct Copied {
 impl Copied {
     /// Copies the first `rows` rows, except the retired nights that may not be zeroed yet: they
     /// count as empty.
-    pub fn begin(&mut self, calendar: &Rows<AtomicU64>, rows: u32, retired: Range<Night>) {
+    pub fn begin(&mut self, calendar: &Rows<impl Word>, rows: u32, retired: Range<Night>) {
         self.rows.clear();
         self.first = retired.start;
         self.grow(calendar, rows);
@@ -32,7 +30,7 @@ impl Copied {
     }
 
     /// New rows begin empty.
-    pub fn grow(&mut self, calendar: &Rows<AtomicU64>, rows: u32) {
+    pub fn grow(&mut self, calendar: &Rows<impl Word>, rows: u32) {
         for row in u32::try_from(self.rows.len()).unwrap_or(u32::MAX)..rows {
             self.rows.push(words(calendar, row).map(|_| 0).collect());
         }
@@ -74,7 +72,7 @@ impl Copied {
     /// are not zeroed yet.
     pub fn each(
         &self,
-        calendar: &Rows<AtomicU64>,
+        calendar: &Rows<impl Word>,
         zeroed: Night,
         mut each: impl FnMut(u32, Night, u64, u64),
     ) {
@@ -92,14 +90,11 @@ impl Copied {
 }
 
 /// The words of a row in the order of its slots.
-fn words(calendar: &Rows<AtomicU64>, row: u32) -> impl Iterator<Item = u64> {
-    let slots = calendar.row(row).into_iter().flat_map(|row| row.nights(Night(0), u16::MAX));
-    // Acquire: pairs with the writer's Release; verification may run on another thread.
-    slots.map(|slot| slot.load(Ordering::Acquire))
+fn words(calendar: &Rows<impl Word>, row: u32) -> impl Iterator<Item = u64> {
+    calendar.row(row).into_iter().flat_map(|row| row.words(Night(0), u16::MAX))
 }
 
 /// The word of one night; 0 if there is no such row.
-pub(super) fn word(row: Option<Row<'_, AtomicU64>>, night: Night) -> u64 {
-    // Acquire: as in `words`.
-    row.and_then(|row| row.slot(night)).map_or(0, |slot| slot.load(Ordering::Acquire))
+pub(super) fn word(row: Option<Row<'_, impl Word>>, night: Night) -> u64 {
+    row.and_then(|row| row.words(night, 1).next()).unwrap_or(0)
 }

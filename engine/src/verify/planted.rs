@@ -12,7 +12,6 @@ mod snapshots;
 mod waiting;
 
 use std::sync::Arc;
-use std::sync::atomic::Ordering::Relaxed;
 
 use house::{GUEST, HELD, House, NIGHT, OWNER, PARTNER, SOLD, TODAY};
 
@@ -243,10 +242,10 @@ fn a_hold_missing_from_an_expiry_index_is_found() {
 #[test]
 fn a_rate_word_that_changed_without_an_event_is_found() {
     let house = House::new();
-    let word = house.writer.shared.rates.row(1).unwrap().slot(NIGHT).unwrap().load(Relaxed);
+    let word = house.writer.shared.rates.row(1).unwrap().words(NIGHT, 1).next().unwrap();
     let change = |house: &mut House| {
         let row = house.writer.shared.rates.row(1).unwrap();
-        row.slot(NIGHT).unwrap().store(word + 1, Relaxed);
+        row.store(row.slot(NIGHT).unwrap(), word + 1);
     };
     let (expected, is) = (format!("{word:016x}"), format!("{:016x}", word + 1));
     let expected = named("rates", RatePlanId(301), expected, is).on(NIGHT);
@@ -422,7 +421,9 @@ fn an_altered_part_is_named_by_its_digest() {
     assert_eq!(names(&house), ["cells"]);
     house.writer.plant_hold(HELD, |hold| hold.extensions += 1);
     assert_eq!(names(&house), ["cells", "holds"]);
-    house.writer.shared.rates.row(0).unwrap().slot(NIGHT).unwrap().fetch_add(1, Relaxed);
+    let row = house.writer.shared.rates.row(0).unwrap();
+    let slot = row.slot(NIGHT).unwrap();
+    row.store(slot, row.load(slot) + 1);
     house.writer.shared.keys.remove(&Key(1));
     house.writer.shared.bookings.remove(&SOLD);
     assert_eq!(names(&house), ["cells", "rates", "holds", "bookings", "keys"]);

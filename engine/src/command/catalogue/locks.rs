@@ -3,8 +3,6 @@
 //! Amounts are minor units of the currency, and nights are dates in the zone. Under another
 //! currency or zone, every price, hold and booking would mean something else.
 
-use std::sync::atomic::Ordering;
-
 use crate::catalogue::{Hotel, HotelDraft, RatePlan};
 use crate::civil::Night;
 use crate::command::{Due, Stop};
@@ -70,7 +68,6 @@ fn first_priced(shared: &Shared, plan: &RatePlan, (first, end): (Night, Night)) 
         let dated = || shared.overlays.at(plan.ix.0, night).occupancy;
         word.price().is_some() || (word.overlaid() && !dated().is_empty())
     };
-    // Relaxed: only the writer stores.
-    let mut words = nights.map(|(slot, night)| (night, RateWord(slot.load(Ordering::Relaxed))));
+    let mut words = nights.map(|(slot, night)| (night, RateWord(row.load(slot))));
     words.find(|&(night, word)| is_priced(night, word)).map(|(night, _)| night)
 }

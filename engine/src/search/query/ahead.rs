@@ -3,10 +3,9 @@
 use std::collections::VecDeque;
 
 use super::{Candidate, SearchRequest};
-use crate::inventory::{Row, Span};
+use crate::inventory::{Row, Span, Word};
 use crate::search::page::Best;
 use crate::state::Reader;
-use crate::sync::AtomicU64;
 
 /// Hotels whose calendars are prefetched before their turn: enough to hide the latency of memory,
 /// few enough that the lines are still in the cache.
@@ -58,7 +57,7 @@ impl Reader {
     }
 }
 
-fn prefetch_for(row: Option<Row<'_, AtomicU64>>, span: &Span) {
+fn prefetch_for(row: Option<Row<'_, impl Word>>, span: &Span) {
     if let Some(row) = row {
         row.prefetch_over(span);
     }

@@ -50,8 +50,7 @@ impl Reader {
             let Some(row) = self.shared.rates.row_for(offering.rate_plan.0, asked.span) else {
                 continue;
             };
-            // Acquire: pairs with the writer's Release, so that a plan-night is seen whole.
-            let words = row.over(asked.span).flatten().map(|slot| slot.load(Ordering::Acquire));
+            let words = row.words_over(asked.span);
             let mut words = words.map(|word| RateWord(word).over(offering.limits)).peekable();
             let nights = asked.query.stay.check_in.until(asked.query.stay.check_out);
             for ((summary, night), has_rooms) in summaries.iter_mut().zip(nights).zip(&rooms.1) {

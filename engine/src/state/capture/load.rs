@@ -180,8 +180,12 @@ impl Loading {
             Part::Cells | Part::Rates => {
                 let misfit = || LoadError::Misfit { part };
                 let (page, read) = decode_page(bytes).ok_or_else(misfit)?;
-                let rows = if part == Part::Cells { &shared.cells } else { &shared.rates };
-                rows.restore(&page).then_some(read).ok_or_else(misfit)
+                let fits = if part == Part::Cells {
+                    shared.cells.restore(&page)
+                } else {
+                    shared.rates.restore(&page)
+                };
+                fits.then_some(read).ok_or_else(misfit)
             }
             _ => self.put_stay(&from),
         }

@@ -1,7 +1,6 @@
 //! Corruptions of derived prices.
 
 use std::sync::Arc;
-use std::sync::atomic::Ordering::Relaxed;
 
 use super::house::{House, NIGHT, OWNER};
 use super::{drafts, found, named};
@@ -40,13 +39,13 @@ fn derive(house: &mut House) {
 
 fn price(house: &House, plan: u32) -> Option<Amount> {
     let row = house.writer.shared.rates.row(plan).unwrap();
-    RateWord(row.slot(NIGHT).unwrap().load(Relaxed)).price()
+    RateWord(row.load(row.slot(NIGHT).unwrap())).price()
 }
 
 fn set_price(house: &House, plan: u32, price: Amount) {
     let row = house.writer.shared.rates.row(plan).unwrap();
     let slot = row.slot(NIGHT).unwrap();
-    slot.store(RateWord(slot.load(Relaxed)).with_price(price).0, Relaxed);
+    row.store(slot, RateWord(row.load(slot)).with_price(price).0);
 }
 
 #[test]

@@ -6,8 +6,10 @@ pub const BLOCK_BYTES: usize = 1 << 20;
 pub const BLOCK_BYTES_MAX: usize = 64 << 20;
 /// Longest head, in bytes. It contains the membership and the list of segments.
 pub const HEAD_BYTES_MAX: usize = 2 << 20;
-/// Blocks that are read and checked ahead of loading.
+/// Blocks that are read and checked ahead of each thread that decodes.
 pub const BLOCKS_AHEAD: usize = 4;
+/// Threads that decode a snapshot: one for each processor, up to this.
+pub const LOAD_THREADS_MAX: usize = 32;
 /// Bytes after which written data is synced, so that no sync takes long.
 pub const SYNC_BYTES: u64 = 32 << 20;
 /// Snapshots kept on disk: the newest, and the one before it, which may still be read.

@@ -1,5 +1,6 @@
-//! Loads a state from a file with three threads: one reads and checks blocks, one decodes records,
-//! and the caller's puts them into the state. Blocks keep their order.
+//! Loads a state from a file on all processors. One thread reads and checks blocks, several decode
+//! them in turn and store the calendars, and the caller's puts the other records into the state.
+//! Blocks keep their order.
 
 use std::io::Read;
 use std::sync::mpsc::{SyncSender, sync_channel};
@@ -11,7 +12,7 @@ use holdfast_engine::{Able, Reader as StateReader, State, Versioned, Writer as S
 
 use crate::archived::{self, Malformed};
 use crate::feed::block::Carried;
-use crate::limits::BLOCKS_AHEAD;
+use crate::limits::{BLOCKS_AHEAD, LOAD_THREADS_MAX};
 use crate::read::Block;
 use crate::{ArchiveSegment, ArchiveSegmentError, Meta, ReadError, Reader, Summary};
 
@@ -49,16 +50,24 @@ pub struct Loaded {
 /// records that are in other files, so it must not apply commands.
 pub fn load_from<R: Read + Send>(mut reader: Reader<R>, able: Able) -> Result<Loaded, LoadError> {
     let meta = reader.meta().clone();
-    let (blocks, checked) = sync_channel(BLOCKS_AHEAD);
-    let (pieces, incoming) = sync_channel(BLOCKS_AHEAD);
+    let loading = State::load_able(able);
+    let state = &loading.state();
+    let threads = thread::available_parallelism().map_or(1, usize::from).min(LOAD_THREADS_MAX);
     let (summary, loading) = thread::scope(|scope| {
-        let reading = scope.spawn(move || read_all(&mut reader, &blocks));
-        scope.spawn(move || {
+        let decoders = (0..threads).map(|_| {
+            let (blocks, checked) = sync_channel(BLOCKS_AHEAD);
+            let (pieces, incoming) = sync_channel(BLOCKS_AHEAD);
             // If loading has stopped, this thread stops too. The reading thread continues alone.
-            checked.iter().map(Piece::of).try_for_each(|piece| pieces.send(piece).ok())
+            scope.spawn(move || {
+                checked.iter().try_for_each(|block| pieces.send(Piece::of(block, state)).ok())
+            });
+            (blocks, incoming)
         });
-        let begun = (State::load_able(able), ArchiveSegment::total(&meta.segments), None);
-        let loading = incoming.iter().try_fold(begun, put);
+        let (blocks, incoming): (Vec<_>, Vec<_>) = decoders.unzip();
+        let reading = scope.spawn(move || read_all(&mut reader, &blocks));
+        let begun = (loading, ArchiveSegment::total(&meta.segments), None);
+        let loading =
+            incoming.iter().cycle().map_while(|next| next.recv().ok()).try_fold(begun, put);
         drop(incoming);
         let summary = reading.join().map_err(|_| LoadError::Panicked)?;
         // Report damage first: it may have caused the other error.
@@ -98,11 +107,15 @@ enum Piece {
 }
 
 impl Piece {
-    fn of(block: Block) -> Result<Self, LoadError> {
+    fn of(block: Block, state: &StateReader) -> Result<Self, LoadError> {
         Ok(match block.part {
             Part::Archived => Self::Archived(block.bytes),
             Part::Feed => Self::Feed(block.bytes),
-            part => Self::Decoded(Decoded::of(part, block.bytes)?),
+            part => {
+                let mut decoded = Decoded::of(part, block.bytes)?;
+                decoded.store_early(state);
+                Self::Decoded(decoded)
+            }
         })
     }
 }
@@ -129,11 +142,12 @@ fn put(
 
 fn read_all<R: Read>(
     reader: &mut Reader<R>,
-    blocks: &SyncSender<Block>,
+    decoders: &[SyncSender<Block>],
 ) -> Result<Summary, ReadError> {
-    while let Some(block) = reader.next_block()? {
+    for decoder in decoders.iter().cycle() {
+        let Some(block) = reader.next_block()? else { break };
         // If loading has stopped, still read the rest, to report whether the file is damaged.
-        let _ = blocks.send(block);
+        let _ = decoder.send(block);
     }
     Ok(reader.summary())
 }

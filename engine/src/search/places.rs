@@ -6,6 +6,7 @@
 //! that a change of a hotel copies only one. **Invariant**: a hotel is exactly once in its
 //! province's list and once in its square's.
 
+use std::collections::BTreeMap;
 use std::hash::Hash;
 use std::sync::Arc;
 
@@ -178,6 +179,12 @@ impl Places {
         rewrite(&self.squares, new.1, |list| put(list, hotel));
     }
 
+    /// Fills empty lists, without the copies that [`Self::place`] makes for each hotel.
+    pub(crate) fn place_all(&self, hotels: &[Arc<Hotel>]) {
+        fill(&self.provinces, hotels, |entry| entry.province);
+        fill(&self.squares, hotels, |entry| square(entry.lat_e6, entry.lon_e6));
+    }
+
     /// Lists that together contain every hotel of the area once, and perhaps some outside it.
     #[must_use]
     pub fn near(&self, area: Area) -> Vec<List> {
@@ -197,6 +204,21 @@ impl Places {
         let known = self.squares.pin();
         let found = (lat0..=lat1).flat_map(columns).filter_map(|square| known.get(&square));
         found.cloned().collect()
+    }
+}
+
+fn fill<K: Ord + Hash>(lists: &Names<K, List>, hotels: &[Arc<Hotel>], key: fn(&Entry) -> K) {
+    let mut places = BTreeMap::<K, Vec<Chunk>>::new();
+    for hotel in hotels {
+        let entry = Entry::of(hotel);
+        let list = places.entry(key(&entry)).or_default();
+        let mut chunk = list.pop_if(|chunk| chunk.entries.len() < CHUNK).unwrap_or_default();
+        chunk.push(entry, &hotel.offerings);
+        list.push(chunk);
+    }
+    for (key, list) in places {
+        // A copy has no spare capacity.
+        lists.pin().insert(key, Arc::new(list.iter().cloned().map(Arc::new).collect()));
     }
 }
 

@@ -207,6 +207,16 @@ impl Shared {
         self.summaries.publish(hotel.ix, false, || self.places.place(hotel, None));
     }
 
+    /// The same for all hotels of a state that was just loaded.
+    pub(crate) fn place_all(&self) {
+        let hotels: Vec<_> =
+            (0..self.hotels.len()).filter_map(|at| self.hotels.get_full(at)).collect();
+        self.places.place_all(&hotels);
+        for hotel in &hotels {
+            self.summaries.publish(hotel.ix, false, || ());
+        }
+    }
+
     /// Replaces a hotel's record and places it. Both are one change for the summaries, because a
     /// search by id takes the offerings from the record.
     pub(crate) fn replace_hotel(&self, hotel: &Arc<Hotel>, before: Option<&Hotel>) {

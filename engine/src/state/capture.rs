@@ -193,9 +193,9 @@ impl<E, F: FnMut(Part, &[u8]) -> Result<(), E>> Out<F> {
         (self.put)(part, &self.bytes)
     }
 
-    fn page(&mut self, part: Part, page: &Page) -> Result<(), E> {
+    fn page(&mut self, part: Part, page: Page, as_differences: bool) -> Result<(), E> {
         self.bytes.clear();
-        part::encode_page(page, &mut self.bytes);
+        part::encode_page(page, as_differences, &mut self.bytes);
         (self.put)(part, &self.bytes)
     }
 
@@ -272,7 +272,9 @@ impl Capture {
         rows: &Rows<impl Word>,
         out: &mut Out<impl FnMut(Part, &[u8]) -> Result<(), E>>,
     ) -> Result<(), E> {
-        rows.captured(self.number, |page| out.page(part, &page))
+        let as_differences =
+            self.versions.iter().any(|&(of, version)| of == Versioned::Rules && version >= 2);
+        rows.captured(self.number, |page| out.page(part, page, as_differences))
     }
 
     fn write_stays<E>(

@@ -4,12 +4,15 @@
 //! records that do not fit together. Returns the state only after the last record, so no reader
 //! sees half of it.
 
+mod decoded;
 mod reports;
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use super::part::{Part, decode_page};
+pub use self::decoded::Decoded;
+use self::decoded::{Form, store_pages};
+use super::part::Part;
 use super::{Head, Name};
 use crate::block::Block;
 use crate::booking::{Booking, WrappedKey};
@@ -24,7 +27,6 @@ use crate::promo::Promo;
 use crate::quote::tax;
 use crate::rates::DatedRules;
 use crate::state::cooling;
-use crate::state::keys::{Key, Stored};
 use crate::state::listing::List;
 use crate::state::owners::{Kept, Stock};
 use crate::state::references::Reference;
@@ -93,6 +95,12 @@ impl State {
 }
 
 impl Loading {
+    /// The unfinished state, for [`Decoded::store_early`] only.
+    #[must_use]
+    pub fn state(&self) -> Reader {
+        self.reader.clone()
+    }
+
     /// Adds records of one part. Parts must come in order.
     pub fn put(&mut self, records: Decoded) -> Result<(), LoadError> {
         let part = records.part;
@@ -107,6 +115,14 @@ impl Loading {
         }
         let writer = &mut self.writer;
         let fit = match records.form {
+            Form::Hotels(list) => list.into_iter().all(|hotel| writer.load_hotel(hotel)),
+            Form::RoomTypes(list) => {
+                list.into_iter().all(|(kind, at)| writer.load_room_type(kind, at))
+            }
+            Form::RatePlans(list) => {
+                list.into_iter().all(|(plan, version)| writer.load_rate_plan(plan, version))
+            }
+            Form::Pages(bytes) => store_pages(&writer.shared, part, &bytes),
             Form::Holds(list) => list.into_iter().all(|hold| writer.load_hold(hold)),
             Form::Bookings(list) => list.into_iter().all(|booking| writer.load_booking(booking)),
             Form::Keys(list) => {
@@ -146,25 +162,6 @@ impl Loading {
                 shared.partners.add(partner.id, partner);
                 true
             }),
-            Part::Hotels => from.put(|hotel: Arc<Hotel>| writer.load_hotel(hotel)),
-            Part::RoomTypes => from.put(|(kind, promised_at): (Arc<RoomType>, u64)| {
-                shared.mark_promised(kind.ix, promised_at);
-                shared.room_type_ids.add(&kind.id, kind.ix.0);
-                if let Some(partner) = shared.partner_of(kind.hotel) {
-                    writer.owners.stock_up(partner, Stock::RoomTypes);
-                }
-                let at = kind.ix.0;
-                shared.grow_room_type(at) && shared.room_types.push(kind) == Some(at)
-            }),
-            Part::RatePlans => from.put(|(plan, version): (Arc<RatePlan>, u64)| {
-                shared.set_quote_version(plan.ix, version);
-                shared.rate_plan_ids.add(&plan.id, plan.ix.0);
-                if let Some(partner) = shared.partner_of_room_type(plan.room_type) {
-                    writer.owners.stock_up(partner, Stock::RatePlans);
-                }
-                let at = plan.ix.0;
-                shared.grow_rate_plan(at) && shared.rate_plans.push(plan) == Some(at)
-            }),
             Part::Overlays => from.put(|(plan, nights): (u32, Vec<(Night, DatedRules)>)| {
                 let before = shared.overlays.nights_count();
                 shared.overlays.put(plan, &nights);
@@ -177,16 +174,6 @@ impl Loading {
                 hotels.iter().for_each(|hotel| writer.closures.set(*hotel, night, true));
                 true
             }),
-            Part::Cells | Part::Rates => {
-                let misfit = || LoadError::Misfit { part };
-                let (page, read) = decode_page(bytes).ok_or_else(misfit)?;
-                let fits = if part == Part::Cells {
-                    shared.cells.restore(&page)
-                } else {
-                    shared.rates.restore(&page)
-                };
-                fits.then_some(read).ok_or_else(misfit)
-            }
             _ => self.put_stay(&from),
         }
     }
@@ -303,56 +290,10 @@ impl Loading {
         for (hotel, list) in self.blocks_of {
             writer.shared.blocks_of.add(hotel, list);
         }
+        writer.shared.place_all();
         writer.skip(writer.index);
         Ok((writer, self.reader))
     }
-}
-
-/// Successive records of one part, decoded as far as possible without the state. So parts with
-/// millions of records can be decoded on another thread.
-#[derive(Debug)]
-pub struct Decoded {
-    part: Part,
-    form: Form,
-}
-
-#[derive(Debug)]
-enum Form {
-    Holds(Vec<Hold>),
-    Keys(Vec<(Key, Stored)>),
-    Bookings(Vec<Arc<Booking>>),
-    /// Decoded when they are added: they are few or cheap.
-    Bytes(Vec<u8>),
-}
-
-impl Decoded {
-    pub fn of(part: Part, bytes: Vec<u8>) -> Result<Self, LoadError> {
-        let form = match part {
-            Part::Holds => Form::Holds(read_all(part, &bytes)?),
-            Part::Keys => Form::Keys(read_all(part, &bytes)?),
-            Part::Bookings => Form::Bookings(read_all(part, &bytes)?),
-            _ => Form::Bytes(bytes),
-        };
-        Ok(Self { part, form })
-    }
-}
-
-impl Decoded {
-    /// Decodes records of [`Part::Versions`] alone.
-    pub fn versions(bytes: &[u8]) -> Result<Vec<(Versioned, u32)>, LoadError> {
-        read_all(Part::Versions, bytes)
-    }
-}
-
-fn read_all<T: Decode<()>>(part: Part, mut bytes: &[u8]) -> Result<Vec<T>, LoadError> {
-    let mut records = Vec::new();
-    while !bytes.is_empty() {
-        let (record, read) =
-            decode_first(bytes).map_err(|error| LoadError::Malformed { part, error })?;
-        records.push(record);
-        bytes = bytes.get(read..).unwrap_or_default();
-    }
-    Ok(records)
 }
 
 /// Encoded records of one part.
@@ -386,11 +327,33 @@ impl Writer {
         let Some(zone) = self.zone(&hotel.draft.zone) else { return false };
         Arc::make_mut(&mut hotel).zone = zone;
         shared.hotel_ids.add(&hotel.id, hotel.ix.0);
-        shared.place(&hotel);
+
         self.partner_hotels(hotel.partner, hotel.ix);
         self.count_draft(None, &hotel);
         let at = hotel.ix.0;
         shared.hotels.push(hotel) == Some(at)
+    }
+
+    fn load_room_type(&mut self, kind: Arc<RoomType>, promised_at: u64) -> bool {
+        let shared = &self.shared;
+        let at = kind.ix.0;
+        shared.mark_promised(kind.ix, promised_at);
+        shared.room_type_ids.add(&kind.id, at);
+        if let Some(partner) = shared.partner_of(kind.hotel) {
+            self.owners.stock_up(partner, Stock::RoomTypes);
+        }
+        shared.grow_room_type(at) && shared.room_types.push(kind) == Some(at)
+    }
+
+    fn load_rate_plan(&mut self, plan: Arc<RatePlan>, quote_version: u64) -> bool {
+        let shared = &self.shared;
+        let at = plan.ix.0;
+        shared.set_quote_version(plan.ix, quote_version);
+        shared.rate_plan_ids.add(&plan.id, at);
+        if let Some(partner) = shared.partner_of_room_type(plan.room_type) {
+            self.owners.stock_up(partner, Stock::RatePlans);
+        }
+        shared.grow_rate_plan(at) && shared.rate_plans.push(plan) == Some(at)
     }
 
     /// Lists by hotel grow up to the position that a record names, so it must exist.

@@ -98,14 +98,26 @@ parts! {
 
 /// Bytes before a page's bitmap.
 const PAGE_HEAD: usize = 4 + 2 + 2;
+/// The bit in the number of words that marks a page of differences.
+const DIFFERENCES: u16 = 1 << 15;
 
 /// Encodes a page, little-endian: first row `u32`, first slot `u16`, number of words `u16`, one bit
 /// for each word that is not zero (the lowest of the first byte first), then those words.
-pub fn encode_page(page: &Page, bytes: &mut Vec<u8>) {
+///
+/// With `as_differences`, each word is first combined with the one before it by exclusive or, so
+/// that a repetition takes one bit. Only builds with rules 2 read that.
+pub fn encode_page(mut page: Page, as_differences: bool, bytes: &mut Vec<u8>) {
+    if as_differences {
+        let mut before = 0;
+        for word in &mut page.words {
+            *word ^= std::mem::replace(&mut before, *word);
+        }
+    }
     let words = &page.words;
     bytes.extend_from_slice(&page.first_row.to_le_bytes());
     bytes.extend_from_slice(&page.first_slot.to_le_bytes());
     let count = u16::try_from(words.len()).unwrap_or(u16::MAX);
+    let count = if as_differences { count | DIFFERENCES } else { count };
     bytes.extend_from_slice(&count.to_le_bytes());
     for eight in words.chunks(8) {
         let bit = |(at, &word): (usize, &u64)| u8::from(word != 0) << at;
@@ -121,17 +133,27 @@ pub fn encode_page(page: &Page, bytes: &mut Vec<u8>) {
 pub fn decode_page(bytes: &[u8]) -> Option<(Page, usize)> {
     let head: [u8; PAGE_HEAD] = bytes.get(..PAGE_HEAD)?.try_into().ok()?;
     let [a, b, c, d, e, f, g, h] = head;
-    let count = usize::from(u16::from_le_bytes([g, h]));
+    let count = u16::from_le_bytes([g, h]);
+    let is_differences = count & DIFFERENCES != 0;
+    let count = usize::from(count & !DIFFERENCES);
     let words_at = PAGE_HEAD + count.div_ceil(8);
     let bits = bytes.get(PAGE_HEAD..words_at)?;
     let mut words = vec![0u64; count].into_boxed_slice();
     let mut rest = bytes.get(words_at..)?.chunks_exact(8);
-    let is_set = |at: usize| bits.get(at / 8).is_some_and(|bits| bits >> (at % 8) & 1 == 1);
     let mut taken = 0;
-    for (at, word) in words.iter_mut().enumerate() {
-        if is_set(at) {
-            *word = u64::from_le_bytes(rest.next()?.try_into().ok()?);
+    for (eight, mut bits) in words.chunks_mut(8).zip(bits.iter().copied()) {
+        while bits != 0 {
+            *eight.get_mut(bits.trailing_zeros() as usize)? =
+                u64::from_le_bytes(rest.next()?.try_into().ok()?);
             taken += 8;
+            bits &= bits - 1;
+        }
+    }
+    if is_differences {
+        let mut before = 0;
+        for word in &mut words {
+            *word ^= before;
+            before = *word;
         }
     }
     let page = Page {
@@ -157,7 +179,7 @@ mod tests {
         ) {
             let page = Page { first_row, first_slot, words: words.into() };
             let mut bytes = Vec::new();
-            encode_page(&page, &mut bytes);
+            encode_page(page.clone(), page.first_row.is_multiple_of(2), &mut bytes);
             let length = bytes.len();
             bytes.extend(behind);
             prop_assert_eq!(decode_page(&bytes), Some((page, length)));

@@ -1,0 +1,96 @@
+//! The part of a load that any thread can do.
+
+use std::sync::Arc;
+
+use bincode::Decode;
+
+use super::{LoadError, Part};
+use crate::booking::Booking;
+use crate::catalogue::{Hotel, RatePlan, RoomType};
+use crate::codec::decode_first;
+use crate::hold::Hold;
+use crate::state::Shared;
+use crate::state::capture::part::decode_page;
+use crate::state::keys::Key;
+use crate::state::keys::Stored;
+use crate::version::Versioned;
+
+/// Successive records of one part, decoded as far as possible without the state. So parts with
+/// millions of records can be decoded on another thread.
+#[derive(Debug)]
+pub struct Decoded {
+    pub(super) part: Part,
+    pub(super) form: Form,
+}
+
+#[derive(Debug)]
+pub(super) enum Form {
+    Hotels(Vec<Arc<Hotel>>),
+    RoomTypes(Vec<(Arc<RoomType>, u64)>),
+    RatePlans(Vec<(Arc<RatePlan>, u64)>),
+    /// Pages of calendars that are not stored yet.
+    Pages(Vec<u8>),
+    Holds(Vec<Hold>),
+    Keys(Vec<(Key, Stored)>),
+    Bookings(Vec<Arc<Booking>>),
+    /// Decoded when they are added: they are few or cheap.
+    Bytes(Vec<u8>),
+}
+
+impl Decoded {
+    pub fn of(part: Part, bytes: Vec<u8>) -> Result<Self, LoadError> {
+        let form = match part {
+            Part::Hotels => Form::Hotels(read_all(part, &bytes)?),
+            Part::RoomTypes => Form::RoomTypes(read_all(part, &bytes)?),
+            Part::RatePlans => Form::RatePlans(read_all(part, &bytes)?),
+            Part::Cells | Part::Rates => Form::Pages(bytes),
+            Part::Holds => Form::Holds(read_all(part, &bytes)?),
+            Part::Keys => Form::Keys(read_all(part, &bytes)?),
+            Part::Bookings => Form::Bookings(read_all(part, &bytes)?),
+            _ => Form::Bytes(bytes),
+        };
+        Ok(Self { part, form })
+    }
+
+    /// Stores pages of calendars in the state that is being loaded, if it has their rows already.
+    /// Otherwise [`super::Loading::put`] stores them.
+    pub fn store_early(&mut self, state: &Shared) {
+        if let Form::Pages(bytes) = &mut self.form
+            && store_pages(state, self.part, bytes)
+        {
+            *bytes = Vec::new();
+        }
+    }
+
+    /// Decodes records of [`Part::Versions`] alone.
+    pub fn versions(bytes: &[u8]) -> Result<Vec<(Versioned, u32)>, LoadError> {
+        read_all(Part::Versions, bytes)
+    }
+}
+
+/// Returns whether all pages fit.
+pub(super) fn store_pages(state: &Shared, part: Part, mut bytes: &[u8]) -> bool {
+    while let Some((page, read)) = decode_page(bytes) {
+        let fits = if part == Part::Cells {
+            state.cells.restore(&page)
+        } else {
+            state.rates.restore(&page)
+        };
+        if !fits {
+            return false;
+        }
+        bytes = bytes.get(read..).unwrap_or_default();
+    }
+    bytes.is_empty()
+}
+
+fn read_all<T: Decode<()>>(part: Part, mut bytes: &[u8]) -> Result<Vec<T>, LoadError> {
+    let mut records = Vec::new();
+    while !bytes.is_empty() {
+        let (record, read) =
+            decode_first(bytes).map_err(|error| LoadError::Malformed { part, error })?;
+        records.push(record);
+        bytes = bytes.get(read..).unwrap_or_default();
+    }
+    Ok(records)
+}

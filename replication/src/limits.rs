@@ -47,11 +47,14 @@ pub const ESCROW_PARTS_IN_CLUSTER: u8 = 3;
 pub const TICK_EVERY: Duration = Duration::from_secs(1);
 
 /// Bytes of applied entries after which a snapshot is taken, so that a start has little to replay.
+/// If the last snapshot is larger, its size counts instead.
 pub const SNAPSHOT_LOG_BYTES: u64 = 256 * 1024 * 1024;
 /// Age of the last snapshot after which fewer bytes are enough for another.
 pub const SNAPSHOT_EVERY: Duration = Duration::from_secs(3_600);
 /// Bytes of applied entries that a snapshot needs at least: one tick per second is not worth it.
 pub const SNAPSHOT_LOG_BYTES_MIN: u64 = 4 * 1024 * 1024;
+/// They must also be one in this many bytes of the last snapshot.
+pub const SNAPSHOT_LOG_SHARE: u64 = 16;
 /// Entries that stay in the log before the older of the two kept snapshots, for followers that lag.
 pub const LOG_KEPT_ENTRIES_DEFAULT: u64 = 16_384;
 /// Generations of cold records, of one lane, that may wait for their files. With more, apply waits.
@@ -66,8 +69,8 @@ pub const SNAPSHOT_SILENCE_MAX: Duration = Duration::from_secs(30);
 /// How long a snapshot, and the log after it, are kept for a node that receives it, counted from
 /// that node's last acknowledgement.
 pub const SNAPSHOT_HELD_SILENT_MAX: Duration = Duration::from_secs(300);
-/// How long a snapshot is kept at most for the nodes that receive it. After that they get a newer
-/// one.
+/// How long a snapshot is kept for nodes that answer, but get no further in it. After that they get
+/// a newer one.
 pub const SNAPSHOT_HELD_MAX: Duration = Duration::from_secs(3_600);
 /// Bytes of a received snapshot after which they are synced.
 pub const SNAPSHOT_SYNC_BYTES: u64 = 32 * 1024 * 1024;

@@ -39,6 +39,7 @@ use crate::runtime::{FILES, watch};
 pub(crate) use begin::{Begin, of_a_later_build};
 use cold::ColdFiles;
 use head::Head;
+pub(crate) use sending::Progress;
 use sending::Sending;
 
 /// A snapshot that was written.
@@ -179,8 +180,8 @@ impl Snapshots {
     }
 
     /// Records that node `to` is receiving a snapshot. It is kept until that node has all of it.
-    pub fn is_taken(&self, meta: &SnapshotMeta, file: &SnapshotFile, to: u64) {
-        self.sending.heard(meta, file, to, self.time.elapsed());
+    pub fn is_taken(&self, meta: &SnapshotMeta, file: &SnapshotFile, to: u64, progress: Progress) {
+        self.sending.heard(meta, file, to, progress, self.time.elapsed());
     }
 
     /// Keeps no snapshot for others any more: its file is gone, or this node does not lead.

@@ -242,7 +242,7 @@ impl RaftNetworkV2<TypeConfig> for Way {
         };
         let (link, group) = (&self.stream, self.group);
         let sending = Sending { link, group, vote, last, file: &file, snapshots: &self.snapshots };
-        let is_taken = || self.snapshots.is_taken(&meta, &file, self.to);
+        let is_taken = |progress| self.snapshots.is_taken(&meta, &file, self.to, progress);
         tokio::select! {
             biased;
             sent = sending.send(is_taken) => match sent {

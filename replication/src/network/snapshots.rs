@@ -27,8 +27,8 @@ use crate::log::record::{self, Body, Damage};
 use crate::peer::link::{Call, Link};
 use crate::raft_types::{LogId, SnapshotFile, Vote};
 use crate::runtime::{self, FILES};
-use crate::snapshots::Snapshots;
 use crate::snapshots::incoming::Offer;
+use crate::snapshots::{Progress, Snapshots};
 
 /// Smaller in the simulation, where a snapshot has about 100 kB, so that it is also sent in
 /// several chunks.
@@ -135,7 +135,7 @@ impl Sending<'_> {
     /// Anything else is an error, even a complete transfer, because the installation is still to
     /// come: openraft tries again, and the transfer resumes. Calls `is_taken` when the receiver has
     /// said where to begin, and for each chunk that it acknowledges.
-    pub async fn send(self, is_taken: impl Fn()) -> io::Result<Vote> {
+    pub async fn send(self, is_taken: impl Fn(Progress)) -> io::Result<Vote> {
         let Self { link, group, vote, last, file, snapshots } = self;
         let offer = Offer { last, bytes: file.bytes, checksum: file.checksum };
         let mut call = link.call(group).await?;
@@ -147,12 +147,18 @@ impl Sending<'_> {
                 (_, Standing::Lacks(place)) => usize::try_from(place).unwrap_or(usize::MAX),
             };
             let segment = *file.segments.get(place).ok_or_else(|| damaged(Damage::Malformed))?;
-            Pieces::of(snapshots.clone(), segment).await?.send(&mut call, &is_taken).await?;
+            Pieces::of(snapshots.clone(), segment)
+                .await?
+                .send(&mut call, &|bytes| is_taken((place, bytes)))
+                .await?;
         };
         tracing::info!(index = last.index, from, bytes = offer.bytes, "a snapshot is sent");
         #[cfg(all(test, holdfast_sim))]
         crate::sim::witness::offered(last.index, from);
-        Pieces::open(&file.path, from).await?.send(&mut call, &is_taken).await?;
+        Pieces::open(&file.path, from)
+            .await?
+            .send(&mut call, &|bytes| is_taken((usize::MAX, from.saturating_add(bytes))))
+            .await?;
         Err(io::Error::new(io::ErrorKind::WouldBlock, "it has all of it, and installs it"))
     }
 }
@@ -187,8 +193,9 @@ impl Pieces {
     }
 
     /// Sends all chunks, and waits until each is acknowledged.
-    async fn send(mut self, call: &mut Call, is_taken: &impl Fn()) -> io::Result<()> {
-        is_taken();
+    async fn send(mut self, call: &mut Call, is_taken: &impl Fn(u64)) -> io::Result<()> {
+        let mut bytes = 0;
+        is_taken(bytes);
         let mut in_flight = 0;
         loop {
             while in_flight < SNAPSHOT_CHUNKS_IN_FLIGHT
@@ -201,7 +208,8 @@ impl Pieces {
                 return Ok(());
             }
             answer(call).await?;
-            is_taken();
+            bytes += CHUNK_BYTES as u64;
+            is_taken(bytes);
             in_flight -= 1;
         }
     }

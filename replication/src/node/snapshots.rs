@@ -164,7 +164,12 @@ impl SnapshotTaker {
         loop {
             self.replica.time.sleep(SNAPSHOT_LOOK_EVERY).await;
             let age = self.replica.time.elapsed().saturating_sub(at);
-            let due = Due { bytes: self.replica.applied.bytes().saturating_sub(bytes), age };
+            let snapshot_bytes = self.status().map_or(0, |newest| newest.bytes);
+            let due = Due {
+                bytes: self.replica.applied.bytes().saturating_sub(bytes),
+                age,
+                snapshot_bytes,
+            };
             if !due.is_due() && !self.lacks_a_segment().await {
                 continue;
             }

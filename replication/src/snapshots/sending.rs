@@ -2,8 +2,8 @@
 //! taken. So an interrupted transfer can resume.
 //!
 //! Keeps one snapshot at a time. **Invariant**: it is kept for at most [`SNAPSHOT_HELD_SILENT_MAX`]
-//! after the last acknowledgement, and never longer than [`SNAPSHOT_HELD_MAX`]. So a node that
-//! never finishes cannot make the log grow without limit.
+//! after the last acknowledgement, and for at most [`SNAPSHOT_HELD_MAX`] after a node has last got
+//! further than ever. So a node that starts over and over cannot make the log grow without limit.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -17,26 +17,44 @@ use crate::raft_types::{SnapshotFile, SnapshotMeta};
 #[derive(Debug, Default)]
 pub(super) struct Sending(Mutex<Option<Held>>);
 
+/// How far a transfer is: the place of a segment, or a later one for the snapshot's own file, and
+/// the bytes of that file.
+pub(crate) type Progress = (usize, u64);
+
 /// Times are on the monotonic clock.
 #[derive(Debug)]
 struct Held {
     meta: SnapshotMeta,
     file: SnapshotFile,
+    /// When a node has last got further than ever.
     since: Duration,
+    furthest: BTreeMap<u64, Progress>,
     /// When each node acknowledged its last chunk.
     heard: BTreeMap<u64, Duration>,
 }
 
 impl Sending {
     /// Node `to` has acknowledged a chunk of a snapshot, or has said from where it needs it.
-    pub fn heard(&self, meta: &SnapshotMeta, file: &SnapshotFile, to: u64, now: Duration) {
+    pub fn heard(
+        &self,
+        meta: &SnapshotMeta,
+        file: &SnapshotFile,
+        to: u64,
+        progress: Progress,
+        now: Duration,
+    ) {
         let mut held = self.0.lock();
         let held = held.get_or_insert_with(|| {
             let (meta, file) = (meta.clone(), file.clone());
-            Held { meta, file, since: now, heard: BTreeMap::new() }
+            Held { meta, file, since: now, furthest: BTreeMap::new(), heard: BTreeMap::new() }
         });
         if held.file == *file {
             held.heard.insert(to, now);
+            let furthest = held.furthest.entry(to).or_default();
+            if progress > *furthest {
+                *furthest = progress;
+                held.since = now;
+            }
         }
     }
 
@@ -99,13 +117,25 @@ mod tests {
     }
 
     #[test]
+    fn a_snapshot_is_kept_as_long_as_its_transfer_advances() {
+        let most = SNAPSHOT_HELD_MAX.as_secs();
+        let sending = Sending::default();
+        let (meta, file) = snapshot(7);
+        for at_s in 0..=4 * most {
+            // It starts over after three times the limit.
+            sending.heard(&meta, &file, 2, (0, at_s % (3 * most)), Duration::from_secs(at_s));
+            assert_eq!(held(&sending, at_s), (at_s < 4 * most).then_some(7), "{at_s}");
+        }
+    }
+
+    #[test]
     fn a_snapshot_is_kept_while_a_node_receives_it_and_no_longer_than_the_limits() {
         let (silent, most) = (SNAPSHOT_HELD_SILENT_MAX.as_secs(), SNAPSHOT_HELD_MAX.as_secs());
         let sending = Sending::default();
         assert_eq!(held(&sending, 0), None);
         let heard = |index, to, at_s| {
             let (meta, file) = snapshot(index);
-            sending.heard(&meta, &file, to, Duration::from_secs(at_s));
+            sending.heard(&meta, &file, to, (0, 0), Duration::from_secs(at_s));
         };
         heard(5, 2, 0);
         heard(6, 3, 0);

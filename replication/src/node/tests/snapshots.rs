@@ -271,7 +271,7 @@ async fn an_interrupted_transfer_resumes_with_its_snapshot_although_newer_ones_e
     let part = format!("{:020}-{}-{:032x}.part", file.index, file.bytes, file.checksum);
     let part = shelf(&group.dirs[&gone]).join(part);
     fs::write(&part, &bytes[..bytes.len() / 2]).expect("written");
-    snapshots.is_taken(&meta, &file, gone);
+    snapshots.is_taken(&meta, &file, gone, (0, 0));
     for from in [200, 300, 400] {
         for number in from..from + 20 {
             group.write(leader, add_partner(number)).await;
@@ -298,7 +298,7 @@ async fn an_interrupted_transfer_resumes_with_its_snapshot_although_newer_ones_e
     digests_are_equal(&group, last).await;
     // If the follower restarted before it could answer, its log still shows that it has
     // the snapshot.
-    snapshots.is_taken(&meta, &file, gone);
+    snapshots.is_taken(&meta, &file, gone, (0, 0));
     loop {
         let taken = group.nodes[&leader].snapshots().take().await.expect("written");
         assert!(taken.index > file.index);
@@ -314,7 +314,7 @@ async fn an_interrupted_transfer_resumes_with_its_snapshot_although_newer_ones_e
     group.nodes[&gone].snapshots().take().await.expect("written");
     let snapshots = group.nodes[&gone].0.snapshots.files.clone();
     let (meta, file) = snapshots.current().expect("its own");
-    snapshots.is_taken(&meta, &file, leader);
+    snapshots.is_taken(&meta, &file, leader, (0, 0));
     assert!(cut_behind(&group, gone, 600).await > file.index);
     group.stop().await;
 }

@@ -38,6 +38,7 @@ pub mod ids;
 pub mod inventory;
 mod legacy;
 pub mod limits;
+pub mod lookup;
 pub mod money;
 pub mod offers;
 mod outcome;

@@ -6,7 +6,7 @@
 //! **Invariant**: a booking is readable at every moment: in the state's table, on its way here, or
 //! here. The same log gives the same records, and writing a record again changes nothing.
 
-mod order;
+mod index;
 mod record;
 mod writer;
 
@@ -72,11 +72,20 @@ pub(crate) struct Totals {
     pub last: Option<u64>,
 }
 
+impl Totals {
+    fn add(&mut self, kept: Kept<'_>, through: u64) {
+        self.last = self.last.max(Some(kept.index));
+        if kept.index <= through {
+            self.archived.add(kept.record);
+        }
+    }
+}
+
 /// An open archive. Dropping it writes everything in the queue and ends its thread.
 pub(crate) struct Archive {
     group: GroupId,
     reader: Reader,
-    order: order::Order,
+
     // Before the database, so that its thread ends first on drop.
     writer: Writer,
     db: Arc<Database>,
@@ -96,7 +105,7 @@ impl Archive {
         let db = Arc::new(Database::new(db));
         let writer = Writer::start(db.clone(), group, reader.clone(), on_failure);
         let writer = writer.map_err(|error| ArchiveError::Io(error.to_string()))?;
-        Ok(Self { group, reader, order: order::Order::default(), writer, db })
+        Ok(Self { group, reader, writer, db })
     }
 
     /// The state that this archive belongs to.
@@ -116,7 +125,7 @@ impl Archive {
         if bookings.is_empty() {
             return Ok(());
         }
-        self.order.add(bookings.iter().map(|booking| (index, booking.id)));
+
         self.writer.keep(index, bookings)
     }
 
@@ -139,7 +148,7 @@ impl Archive {
         let key = Key { group: self.group, id };
         let db = self.db.get().ok_or(ArchiveError::Closed)?;
         let Some(value) = db.get_pinned(key.bytes()).map_err(storage)? else { return Ok(None) };
-        let kept = Kept::read(key, &value)?;
+        let kept = self.open_record(&db, key, &value)?;
         Ok(Some(Arc::new(kept.booking()?)))
     }
 
@@ -156,46 +165,52 @@ impl Archive {
         through: u64,
         mut visit: impl FnMut(Kept<'_>) -> Result<(), E>,
     ) -> Result<(), E> {
-        self.rows(|key, value| {
-            let kept = Kept::read(key, value)?;
+        self.rows(|db, key, value| {
+            let kept = self.open_record(db, key, value)?;
             if kept.index <= through { visit(kept) } else { Ok(()) }
         })
     }
 
-    /// Visits every key with its value, which is not checked. Reads some at a time, so that the
-    /// archive can be closed in between. Records written meanwhile may be missed.
+    /// Visits the key of every record with its value, which is not checked.
     fn rows<E: From<ArchiveError>>(
         &self,
-        mut visit: impl FnMut(Key, &[u8]) -> Result<(), E>,
+        mut visit: impl FnMut(&rocks::DB, Key, &[u8]) -> Result<(), E>,
     ) -> Result<(), E> {
-        let (mut from, end) = Key::range(self.group);
-        loop {
+        let (from, end) = Key::range(self.group);
+        let none = || ArchiveError::Storage("a key is none of an archive's".to_owned());
+        self.range(from.to_vec(), &end, |db, key, value| {
+            visit(db, Key::read(key).ok_or_else(none)?, value)
+        })
+    }
+
+    /// Reads some rows at a time, so that the archive can be closed in between. Rows written
+    /// meanwhile may be missed.
+    fn range<E: From<ArchiveError>>(
+        &self,
+        mut from: Vec<u8>,
+        end: &[u8],
+        mut visit: impl FnMut(&rocks::DB, &[u8], &[u8]) -> Result<(), E>,
+    ) -> Result<(), E> {
+        while from.as_slice() < end {
             let db = self.db.get().ok_or(ArchiveError::Closed)?;
-            let mut rows = db.raw_iterator_opt(rocks::range(&from, &end, false));
-            rows.seek(from);
+            let mut rows = db.raw_iterator_opt(rocks::range(&from, end, false));
+            rows.seek(&from);
             for _ in 0..ARCHIVE_READ_TOGETHER {
-                let Some((key, value)) = rows.item() else {
-                    return Ok(rows.status().map_err(storage)?);
-                };
-                let none = || ArchiveError::Storage("a key is none of an archive's".to_owned());
-                visit(Key::read(key).ok_or_else(none)?, value)?;
+                let Some((key, value)) = rows.item() else { break };
+                visit(&db, key, value)?;
                 rows.next();
             }
-            match rows.key().map(Key::read) {
-                Some(Some(next)) => from = next.bytes(),
-                _ => return Ok(rows.status().map_err(storage)?),
-            }
+            rows.status().map_err(storage)?;
+            from = rows.key().unwrap_or(end).to_vec();
         }
+        Ok(())
     }
 
     /// Counts what was archived at `through` or before, and finds the latest index of all. Blocks.
     pub fn totals(&self, through: u64) -> Result<Totals, ArchiveError> {
         let mut totals = Totals::default();
         self.for_each(u64::MAX, |kept| {
-            totals.last = totals.last.max(Some(kept.index));
-            if kept.index <= through {
-                totals.archived.add(kept.record);
-            }
+            totals.add(kept, through);
             Ok::<_, ArchiveError>(())
         })?;
         Ok(totals)
@@ -204,7 +219,8 @@ impl Archive {
     /// Compares the archive with a state that was replayed from its log. `applied` is the last
     /// index in the state, `last` the last one in the log. Records after `applied` do not count:
     /// applying their entries writes them again. Records after `last` are an error, or are deleted
-    /// if the loss of the log's end was accepted. Blocks.
+    /// if the loss of the log's end was accepted. It reads all records only if the newest ones do not
+    /// add up. Blocks.
     pub fn check(
         &self,
         expected: Archived,
@@ -213,16 +229,24 @@ impl Archive {
         accept_loss: bool,
     ) -> Result<(), ArchiveError> {
         self.settle().map_err(|error| ArchiveError::Io(error.to_string()))?;
+        // If nothing is applied, nothing is archived, and index 0 gives the same result.
+        let index = applied.unwrap_or(0);
+        if self.indexed_totals(index).is_some_and(|it| it.archived == expected && it.last <= last)
+            && !accept_loss
+        {
+            return Ok(());
+        }
+        // What follows may change records without their index rows.
+        self.put_checked(&*self.db.get().ok_or(ArchiveError::Closed)?, None)?;
         if accept_loss {
             self.drop_past(last)?;
         }
-        // If nothing is applied, nothing is archived, and index 0 gives the same result.
-        let index = applied.unwrap_or(0);
         let totals = self.totals(index)?;
         if let Some(ahead) = totals.last.filter(|_| totals.last > last) {
             return Err(ArchiveError::Ahead { index: ahead });
         }
-        compare(index, expected, totals.archived)
+        compare(index, expected, totals.archived)?;
+        self.index_again()
     }
 
     fn drop_past(&self, last: Option<u64>) -> Result<(), ArchiveError> {
@@ -243,7 +267,7 @@ impl Archive {
     pub fn restore(&self, snapshot: &Path, through: u64) -> Result<(), ArchiveError> {
         self.settle().map_err(|error| ArchiveError::Io(error.to_string()))?;
         let mut batch = Batch { archive: self, batch: WriteBatch::default() };
-        self.rows(|key, value| {
+        self.rows(|_, key, value| {
             if Kept::read(key, value).is_ok_and(|kept| kept.index > through) {
                 return Ok(());
             }

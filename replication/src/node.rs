@@ -39,6 +39,7 @@ use holdfast_engine::booking::Booking;
 use holdfast_engine::civil::LogTimeMs;
 use holdfast_engine::cold::{Name, Row};
 use holdfast_engine::ids::BookingId;
+use holdfast_engine::lookup::Lookup;
 use holdfast_engine::{Command, Reader, Ticket};
 use openraft::async_runtime::WatchReceiver;
 use parking_lot::Mutex;
@@ -183,6 +184,17 @@ impl Node {
     /// Visits every booking that the archive has written. Reads all of it, and blocks.
     pub fn for_each_archived(&self, mut visit: impl FnMut(Booking)) -> Result<(), ArchiveError> {
         self.0.archive.for_each(u64::MAX, |kept| kept.booking().map(&mut visit))
+    }
+
+    /// Visits the bookings of a lookup, in memory or archived. One may come twice. Blocks.
+    pub fn look_up_bookings(
+        &self,
+        lookup: Lookup,
+        mut visit: impl FnMut(Arc<Booking>),
+    ) -> Result<(), ArchiveError> {
+        // In the direction in which bookings move, so that none is missed.
+        self.reader().look_up_bookings(lookup, &mut visit);
+        self.0.archive.look_up(lookup, |booking| visit(Arc::new(booking)))
     }
 
     /// A cold record, with the number of its block. Ask the reader first and this second. Blocks

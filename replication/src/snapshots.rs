@@ -249,6 +249,7 @@ impl Snapshots {
             })?;
             // Such a file would not load, and must not replace one that does.
             crate::archive::compare(last.index, archived, found).map_err(Stopped::Archive)?;
+            archive.skip_at_start(&meta.segments).map_err(Stopped::Archive)?;
             feed.sync()?;
             feed.for_snapshot(feed_from, last.index, |carried| {
                 file.put_feed(carried).map_err(Stopped::Write)

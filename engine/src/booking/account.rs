@@ -176,6 +176,13 @@ impl Booking {
             || self.payment.steps().iter().any(|step| step.state == State::Pending)
     }
 
+    /// Whether it has open money, or an authorisation that is not captured yet.
+    #[must_use]
+    pub fn is_unsettled(&self) -> bool {
+        (self.payment.authorised() > Amount::ZERO && !self.payment.is_captured())
+            || self.has_open_money()
+    }
+
     /// What remains to be settled if the booking ends with `fee`.
     #[must_use]
     pub fn settle(&self, fee: Amount, at_ms: LogTimeMs) -> Settlement {

@@ -26,7 +26,7 @@ use crate::inventory::{Row, Rows, Span};
 use crate::limits::{HOTELS_MAX, PRICE_MAX};
 use crate::money::Amount;
 use crate::state::Shared;
-use crate::sync::{AtomicU64, SCHEDULED};
+use crate::sync::{AtomicU64, SCHEDULED, lock};
 
 const KNOWN: u64 = 1 << 63;
 const CHEAPEST_AT: u32 = 58;
@@ -205,6 +205,7 @@ impl Shared {
     /// Puts a new hotel where searches find it.
     pub(crate) fn place(&self, hotel: &Hotel) {
         self.summaries.publish(hotel.ix, false, || self.places.place(hotel, None));
+        lock(&self.directory).note(hotel, None);
     }
 
     /// The same for all hotels of a state that was just loaded.
@@ -214,6 +215,7 @@ impl Shared {
         self.places.place_all(&hotels);
         for hotel in &hotels {
             self.summaries.publish(hotel.ix, false, || ());
+            lock(&self.directory).note(hotel, None);
         }
     }
 
@@ -225,6 +227,7 @@ impl Shared {
             self.hotels.replace(hotel.ix.0, Arc::clone(hotel));
             self.places.place(hotel, before);
         });
+        lock(&self.directory).note(hotel, before);
     }
 
     /// Called after cells were stored: a room type can be sold now on these nights, or no longer.

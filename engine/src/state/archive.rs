@@ -55,6 +55,7 @@ impl Writer {
         self.shared.leaving.insert(booking.id, Arc::clone(&booking));
         self.shared.history.forget(&booking);
         self.shared.bookings.remove(&booking.id);
+        self.shared.lookups.set_booking(&booking, false);
         self.bookings_count -= 1;
         self.owners.remove(booking.principal.owner(), Kept::Bookings);
         self.shared.unlist_booking(booking.principal);

@@ -103,7 +103,7 @@ impl Writer {
         }
         self.check_outs.release(ended.id);
         let ended = Arc::new(ended);
-        self.shared.bookings.insert(ended.id, Arc::clone(&ended));
+        self.shared.replace_booking(&ended);
         ended
     }
 
@@ -171,7 +171,7 @@ impl Writer {
             self.check_outs.remove(before.terms.check_out, changed.id);
             self.check_outs.add(terms.check_out, changed.id);
         }
-        self.shared.bookings.insert(changed.id, Arc::clone(changed));
+        self.shared.replace_booking(changed);
         if terms.stay() != before.terms.stay() {
             self.shared.arrivals.remove(terms.hotel, before.terms.stay(), changed.id);
             self.shared.arrivals.add(terms.hotel, terms.stay(), changed.id);

@@ -215,6 +215,7 @@ impl Writer {
         self.check_outs.add(terms.check_out, booking.id);
         self.shared.list_booking(booking.principal, booking.id);
         self.shared.bookings.add(booking.id, Arc::clone(booking));
+        self.shared.lookups.set_booking(booking, true);
     }
 
     /// Stores a guest's wrapped key, unless it is known already.

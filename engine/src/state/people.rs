@@ -1,8 +1,7 @@
 //! What the state has of one person: finding it, and destroying their keys.
 //!
-//! No index serves these rare requests, so the searches read whole tables. **Invariant**: a
-//! destroyed key keeps its id, so no later command can bring it back, and verification can tell it
-//! from a lost one.
+//! **Invariant**: a destroyed key keeps its id, so no later command can bring it back, and
+//! verification can tell it from a lost one.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -11,7 +10,6 @@ use super::{Reader, Writer};
 use crate::booking::{Booking, WrappedKey};
 use crate::command::Principal;
 use crate::hold::Hold;
-use crate::waitlist::Entry;
 
 impl Writer {
     /// Ignores ids that the guest does not have.
@@ -42,17 +40,15 @@ impl Reader {
         self.shared.leaving.iter().for_each(|booking| visit(booking.value()));
     }
 
-    /// A principal's holds, live or ended, in no order. Reads all holds.
+    /// A principal's holds, live or ended, in no order. Reads all holds that are not cold.
     #[must_use]
     pub fn holds_by(&self, principal: Principal) -> Vec<Hold> {
-        let holds = self.shared.holds.iter().map(|(_, record)| record.unpack());
-        holds.filter(|hold| hold.terms.principal == principal).collect()
-    }
-
-    /// A principal's waitlist entries, open or ended, in no order. Reads all entries.
-    #[must_use]
-    pub fn waitlist_entries_by(&self, principal: Principal) -> Vec<Arc<Entry>> {
-        let entries = self.shared.waitlist.iter().map(|(_, entry)| entry);
-        entries.filter(|entry| entry.wish.principal == principal).collect()
+        let mut holds = Vec::new();
+        self.shared.holds.for_each(|_, record| {
+            if record.terms.principal == principal {
+                holds.push(record.unpack());
+            }
+        });
+        holds
     }
 }

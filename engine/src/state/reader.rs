@@ -98,13 +98,6 @@ impl Reader {
         self.shared.waitlist.get(&id)
     }
 
-    /// A hotel's waitlist entries, open or ended, in no order. Reads all entries.
-    #[must_use]
-    pub fn waitlist_entries_of_hotel(&self, hotel: HotelIx) -> Vec<Arc<Entry>> {
-        let entries = self.shared.waitlist.iter().map(|(_, entry)| entry);
-        entries.filter(|entry| entry.wish.hotel == hotel).collect()
-    }
-
     /// A promotion, even if it was removed.
     #[must_use]
     pub fn promo(&self, id: PromoId) -> Option<Promo> {

@@ -10,9 +10,11 @@ use dashmap::DashMap;
 use super::arrivals::Arrivals;
 use super::bounds::Bounds;
 use super::cooling::ColdIndex;
+use super::directory::Directory;
 use super::history::History;
 use super::keys::Keys;
 use super::listing::{Booker, Listing};
+use super::lookups::Lookups;
 use super::promos::Codes;
 use super::registry::Registry;
 use super::versions::Versions;
@@ -35,7 +37,7 @@ use crate::quote::tax;
 use crate::rates::{Overlays, PackedRate};
 use crate::search::{Places, Summaries};
 use crate::storage::{Ids, Marked, Marks, Slots, Table};
-use crate::sync::{AtomicU32, AtomicU64};
+use crate::sync::{AtomicU32, AtomicU64, Mutex};
 use crate::version::Able;
 use crate::waitlist::Entry;
 
@@ -77,6 +79,8 @@ pub struct Shared {
     pub(crate) hotel_ids: Ids,
     pub(crate) room_type_ids: Ids,
     pub(crate) rate_plan_ids: Ids,
+    pub(crate) directory: Mutex<Directory>,
+    pub(crate) lookups: Lookups,
     pub(crate) places: Places,
     pub(crate) summaries: Summaries,
     pub(crate) holds: Table<HoldId, Record>,
@@ -133,6 +137,8 @@ impl Shared {
             hotel_ids: Ids::default(),
             room_type_ids: Ids::default(),
             rate_plan_ids: Ids::default(),
+            directory: Mutex::default(),
+            lookups: Lookups::default(),
             places: Places::default(),
             summaries: Summaries::default(),
             holds: Table::default(),
@@ -369,6 +375,8 @@ impl Shared {
             hotel_ids: _,
             room_type_ids: _,
             rate_plan_ids: _,
+            directory: _,
+            lookups: _,
             places: _,
             summaries: _,
             // Derived from the blocks, which the writer captures or files have.

@@ -211,6 +211,7 @@ impl Writer {
 
     fn put_entry(&mut self, entry: &Arc<Entry>) {
         self.shared.waitlist.insert(entry.id, Arc::clone(entry));
+        self.shared.lookups.set_waiting(entry, true);
         self.events.push(Event::WaitlistChanged(Arc::clone(entry)));
     }
 
@@ -383,7 +384,9 @@ impl Writer {
                 break;
             }
             self.waiting.ended.pop();
-            self.shared.waitlist.remove(&id);
+            if let Some(entry) = self.shared.waitlist.remove(&id) {
+                self.shared.lookups.set_waiting(&entry, false);
+            }
             forgotten += 1;
         }
         forgotten

@@ -52,6 +52,7 @@ impl End {
             let key = Key { group: self.group, id: booking.id };
             record::put(key, index, booking, value);
             round.batch.put(key.bytes(), &value);
+            super::index::put(&mut round.batch, self.group, index, booking);
         }
         round.bookings.extend(bookings);
         round.steps += 1;

@@ -122,6 +122,9 @@ impl Recovery {
             log, store, fresh, machine, reader, archive, feed, snapshots, on_progress,
         };
         recovered.check_archive(&source, self.accept_loss)?;
+        if let Some((_, file)) = recovered.snapshots.current() {
+            recovered.archive.skip_at_start(&file.segments)?;
+        }
         Ok(recovered)
     }
 }

@@ -162,11 +162,8 @@ pub fn of_positions<T>(
     walk: impl Iterator<Item = (u32, T)>,
 ) -> Result<Page<T>, Problem> {
     let most = limit(paging.limit)?;
-    let after = match &paging.cursor {
-        None => None,
-        Some(cursor) => Some(u32::from_be_bytes(decode_cursor::<4>(cursor)?)),
-    };
-    let walk = walk.filter(|(position, _)| after.is_none_or(|after| *position > after));
+    let first = first_position(paging)?;
+    let walk = walk.filter(|(position, _)| *position >= first);
     Ok(cut(most, walk.map(|(position, item)| (position.to_be_bytes(), item))))
 }
 
@@ -180,6 +177,12 @@ pub fn of_ids<T>(
         found.filter(|(id, _)| after.is_none_or(|after| *id > after)).collect();
     found.sort_unstable_by_key(|(id, _)| *id);
     Ok(cut(most, found.into_iter().map(|(id, item)| (id.to_be_bytes(), item))))
+}
+
+/// The position at which the page of [`of_positions`] begins.
+pub fn first_position(paging: &Paging) -> Result<u32, Problem> {
+    let Some(cursor) = &paging.cursor else { return Ok(0) };
+    Ok(u32::from_be_bytes(decode_cursor::<4>(cursor)?).saturating_add(1))
 }
 
 #[cfg(test)]

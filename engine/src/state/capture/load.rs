@@ -23,6 +23,7 @@ use crate::command::Principal;
 use crate::event::Position;
 use crate::hold::Hold;
 use crate::ids::{BlockId, BookingId, HoldId, HotelIx, PartnerId, UserId, WaitId};
+use crate::lookup::Lookup;
 use crate::promo::Promo;
 use crate::quote::tax;
 use crate::rates::DatedRules;
@@ -61,6 +62,7 @@ pub struct Loading {
     /// By principal; put into the table at the end.
     bookings_of: BTreeMap<Principal, List>,
     blocks_of: BTreeMap<HotelIx, Vec<BlockId>>,
+    lookups: Vec<(Lookup, BookingId)>,
 }
 
 impl State {
@@ -90,6 +92,7 @@ impl State {
             retiring: None,
             bookings_of: BTreeMap::new(),
             blocks_of: BTreeMap::new(),
+            lookups: Vec::new(),
         }
     }
 }
@@ -124,7 +127,10 @@ impl Loading {
             }
             Form::Pages(bytes) => store_pages(&writer.shared, part, &bytes),
             Form::Holds(list) => list.into_iter().all(|hold| writer.load_hold(hold)),
-            Form::Bookings(list) => list.into_iter().all(|booking| writer.load_booking(booking)),
+            Form::Bookings(list, lookups) => {
+                self.lookups.extend(lookups);
+                list.into_iter().all(|booking| writer.load_booking(booking))
+            }
             Form::Keys(list) => {
                 list.into_iter()
                     .for_each(|(key, stored)| writer.shared.keys.add(key, stored.into()));
@@ -291,6 +297,7 @@ impl Loading {
             writer.shared.blocks_of.add(hotel, list);
         }
         writer.shared.place_all();
+        writer.shared.lookups.bookings.fill(self.lookups);
         writer.skip(writer.index);
         Ok((writer, self.reader))
     }
@@ -390,6 +397,9 @@ impl Writer {
         let terms = &booking.terms;
         self.shared.arrivals.add(terms.hotel, terms.stay(), booking.id);
         self.check_outs.add(terms.check_out, booking.id);
+        if booking.is_unsettled() {
+            self.shared.lookups.unsettled.set((), booking.id, true);
+        }
         self.shared.bookings.add(booking.id, booking);
         true
     }
@@ -402,6 +412,7 @@ impl Writer {
 
     fn load_waiting(&mut self, entry: &Arc<Entry>) -> bool {
         self.waiting.load_entry(entry);
+        self.shared.lookups.set_waiting(entry, true);
         self.shared.waitlist.add(entry.id, Arc::clone(entry));
         true
     }

@@ -3,7 +3,6 @@
 use holdfast_api_types::overview::{HotelCounts, NodeHealth};
 use holdfast_engine::Reader;
 use holdfast_engine::catalogue::HotelStatus;
-use holdfast_engine::ids::HotelIx;
 
 use super::inspection::Summary;
 
@@ -18,14 +17,11 @@ pub(super) fn node_health(node: u64, summary: Option<&Summary>, newest: u64) -> 
 }
 
 pub(super) fn hotel_counts(reader: &Reader) -> HotelCounts {
-    let mut counts = HotelCounts::default();
-    for hotel in (0..reader.hotels_count()).filter_map(|at| reader.hotel(HotelIx(at))) {
-        match hotel.status {
-            HotelStatus::Draft => counts.draft += 1,
-            HotelStatus::Pending => counts.pending += 1,
-            HotelStatus::Live => counts.live += 1,
-            HotelStatus::Suspended => counts.suspended += 1,
-        }
+    let count = |status| reader.count_hotels(status).try_into().unwrap_or_default();
+    HotelCounts {
+        draft: count(HotelStatus::Draft),
+        pending: count(HotelStatus::Pending),
+        live: count(HotelStatus::Live),
+        suspended: count(HotelStatus::Suspended),
     }
-    counts
 }

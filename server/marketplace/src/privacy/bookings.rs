@@ -1,6 +1,6 @@
 //! Finds bookings in the whole marketplace: for an admin, and for a guest who has lost theirs.
 //!
-//! Personal data has no index, so both read all bookings, one search at a time.
+//! Telephone numbers are sealed and have no index, so an admin who types one reads all bookings.
 //! **Invariant:** a guest's look-up is answered before anything is searched, so neither its answer
 //! nor its time tells who has booked.
 
@@ -13,6 +13,7 @@ use holdfast_api_types::language::Language;
 use holdfast_api_types::page::{Page, Paging, cut, search_text};
 use holdfast_engine::booking::Booking;
 use holdfast_engine::ids::BookingId;
+use holdfast_engine::lookup::Lookup;
 use tokio::time::timeout;
 
 use super::Privacy;
@@ -60,9 +61,9 @@ impl Privacy {
         };
         let found = self.search(turn.ok(), move |privacy| {
             let mut found = None;
-            privacy.app.reader().for_each_booking(|booking| {
-                if person.has(booking) && booking.id.reference() == reference {
-                    found = Some(Arc::clone(booking));
+            privacy.app.reader().look_up_bookings(Lookup::reference(&reference), |booking| {
+                if person.has(&booking) && booking.id.reference() == reference {
+                    found = Some(booking);
                 }
             });
             Ok(found)
@@ -91,7 +92,11 @@ impl Privacy {
             let has_phone = |booking: &Booking| {
                 app.personal_of(booking).is_some_and(|it| spoken.is_phone_of(&it.guest))
             };
-            let found = privacy.newest_bookings(most + 1, |booking| {
+            let named =
+                Lookup::reference(&id.map_or_else(|| reference.clone(), BookingId::reference));
+            let lookups =
+                (!spoken.may_be_phone()).then(|| person.lookups().chain([named]).collect());
+            let found = privacy.newest_bookings(lookups, most + 1, |booking| {
                 before.is_none_or(|before| booking.id.0 < before)
                     && (Some(booking.id) == id
                         || booking.id.reference() == reference
@@ -112,20 +117,19 @@ impl Privacy {
         self.app.catch_up().await?;
         let reference = spoken::reference(text);
         let found = self.search(None, move |it| {
-            it.newest_bookings(1, |booking| booking.id.reference() == reference)
+            let lookups = vec![Lookup::reference(&reference)];
+            it.newest_bookings(Some(lookups), 1, |booking| booking.id.reference() == reference)
         });
         Ok(found.await?.first().map(|booking| booking.id))
     }
 
-    /// Blocks.
+    /// Among those of these lookups, or among all. Blocks.
     fn newest_bookings(
         &self,
+        lookups: Option<Vec<Lookup>>,
         most: usize,
         is_wanted: impl Fn(&Booking) -> bool,
     ) -> Result<Vec<Arc<Booking>>, Error> {
-        // Copied first, because the writer would wait for each decryption.
-        let mut in_memory = Vec::new();
-        self.app.reader().for_each_booking(|booking| in_memory.push(Arc::clone(booking)));
         let mut found = BTreeMap::new();
         let mut consider = |booking: Arc<Booking>| {
             if is_wanted(&booking) {
@@ -135,11 +139,17 @@ impl Privacy {
                 }
             }
         };
-        in_memory.into_iter().for_each(&mut consider);
-        self.app
-            .node()
-            .for_each_archived(|it| consider(Arc::new(it)))
-            .map_err(unreadable_archive)?;
+        let node = self.app.node();
+        let read = if let Some(lookups) = lookups {
+            lookups.into_iter().try_for_each(|lookup| node.look_up_bookings(lookup, &mut consider))
+        } else {
+            // Copied first, because the writer would wait for each decryption.
+            let mut in_memory = Vec::new();
+            self.app.reader().for_each_booking(|booking| in_memory.push(Arc::clone(booking)));
+            in_memory.into_iter().for_each(&mut consider);
+            node.for_each_archived(|it| consider(Arc::new(it)))
+        };
+        read.map_err(unreadable_archive)?;
         Ok(found.into_values().rev().collect())
     }
 }

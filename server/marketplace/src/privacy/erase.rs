@@ -86,7 +86,7 @@ impl Privacy {
         let mut planned = erasure.clone();
         let is_owed_refund = !force && self.is_owed_refund(&person).await?;
         let searched = self.search(turn, move |privacy| {
-            let found = privacy.find(&person, true)?;
+            let found = privacy.find(&person)?;
             if !force {
                 privacy.check(&planned, &spellings, &found)?;
                 if is_owed_refund || found.has_open_money {

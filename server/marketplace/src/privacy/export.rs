@@ -5,7 +5,7 @@
 use holdfast_api_types::error::Thing;
 use holdfast_api_types::hold::{HoldView, Names};
 use holdfast_api_types::instant;
-use holdfast_api_types::principal::{Credential, Principal};
+use holdfast_api_types::principal::Principal;
 use holdfast_api_types::privacy::{ExportView, InvitedView};
 use holdfast_api_types::saved_search::SavedSearchView;
 
@@ -31,12 +31,7 @@ impl Marketplace {
         let verified = account.as_ref().filter(|account| account.user.is_verified);
         let addresses = verified.map(|it| self.accounts.addresses_of(&it.user));
         let person = self.privacy.person(Some(caller.user), addresses.unwrap_or_default());
-        // A visit is shorter than the time until a booking is archived.
-        let with_archive = caller.credential != Credential::Visitor;
-        let found = self
-            .privacy
-            .search(Some(turn), move |privacy| privacy.find(&person, with_archive))
-            .await?;
+        let found = self.privacy.search(Some(turn), move |privacy| privacy.find(&person)).await?;
 
         let now = app.now_ms();
         let mut bookings = Vec::new();

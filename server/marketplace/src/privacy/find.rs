@@ -1,10 +1,10 @@
 //! Finds what is held about a person, for an export and before an erasure.
 //!
-//! It reads whole tables, on a thread that may block, and for one user at a time. **Invariant:** a
+//! It reads the archive, on a thread that may block, and for one user at a time. **Invariant:** a
 //! booking whose key was destroyed is no longer found by its address.
 
 use std::cmp::Reverse;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, HashSet};
 use std::fmt::Display;
 use std::sync::Arc;
 
@@ -14,6 +14,7 @@ use holdfast_engine::Principal as Booker;
 use holdfast_engine::booking::{Booking, Status};
 use holdfast_engine::hold::Hold;
 use holdfast_engine::ids::{BookingId, UserId};
+use holdfast_engine::lookup::Lookup;
 use holdfast_engine::money::Amount;
 use holdfast_engine::waitlist::Entry;
 use tokio::sync::OwnedSemaphorePermit;
@@ -53,6 +54,12 @@ pub(crate) struct PersonalRecords {
 }
 
 impl Person {
+    /// Together they find all bookings that the person [has](Self::has).
+    pub(super) fn lookups(&self) -> impl Iterator<Item = Lookup> {
+        let user = self.user.map(|user| Lookup::principal(Booker::Guest(user.0)));
+        self.addresses.iter().copied().map(Lookup::address).chain(user)
+    }
+
     pub(super) fn has(&self, booking: &Booking) -> bool {
         let sealed = &booking.guest;
         self.user.is_some_and(|user| booking.principal == Booker::Guest(user.0))
@@ -89,22 +96,19 @@ impl Privacy {
     }
 
     /// Blocks.
-    pub(crate) fn find(
-        &self,
-        person: &Person,
-        with_archive: bool,
-    ) -> Result<PersonalRecords, Error> {
+    pub(crate) fn find(&self, person: &Person) -> Result<PersonalRecords, Error> {
         let reader = self.app.reader();
         let mut found = PersonalRecords::default();
-        // In the direction in which bookings move, so that none is missed.
-        reader.for_each_booking(|booking| {
-            if person.has(booking) {
-                found.has_open_money |= booking.has_open_money();
-                self.add(&mut found, Arc::clone(booking));
-            }
-        });
-        if with_archive {
-            self.add_archived(&mut found, person)?;
+        let mut seen = HashSet::new();
+        for lookup in person.lookups() {
+            let read = self.app.node().look_up_bookings(lookup, |booking| {
+                if person.has(&booking) && seen.insert(booking.id) {
+                    found.has_open_money |=
+                        booking.has_open_money() && reader.booking(booking.id).is_some();
+                    self.add(&mut found, booking);
+                }
+            });
+            read.map_err(unreadable_archive)?;
         }
         if let Some(user) = person.user {
             found.holds = reader.holds_by(Booker::Guest(user.0));
@@ -141,15 +145,6 @@ impl Privacy {
             }
         }
         Ok(false)
-    }
-
-    fn add_archived(&self, found: &mut PersonalRecords, person: &Person) -> Result<(), Error> {
-        let read = self.app.node().for_each_archived(|booking| {
-            if person.has(&booking) {
-                self.add(found, Arc::new(booking));
-            }
-        });
-        read.map_err(unreadable_archive)
     }
 
     fn add(&self, found: &mut PersonalRecords, booking: Arc<Booking>) {

@@ -1,9 +1,9 @@
 //! What waits for an admin's decision: new hotels, changes and additions, and new partners.
 
-use holdfast_api_types::organisation::Status;
 use holdfast_api_types::page::Paging;
 use holdfast_api_types::principal::Principal;
 use holdfast_engine::catalogue::{Hotel, HotelStatus};
+use holdfast_engine::ids::HotelIx;
 
 use super::labels::partner_name;
 use crate::limits::CONSOLE_SHORT_LIST_MAX;
@@ -38,13 +38,14 @@ pub async fn queues(ctx: &PageContext, with_partners: bool) -> Result<Vec<Queue>
 }
 
 fn hotels(ctx: &PageContext) -> Queue {
-    let all = ctx.state.all_hotels();
-    let pending: Vec<_> = all.filter(|hotel| hotel.status == HotelStatus::Pending).collect();
+    let reader = ctx.state.reader();
+    let pending =
+        reader.hotels_with(HotelStatus::Pending, HotelIx(0)).filter_map(|ix| reader.hotel(ix));
     Queue {
         kind: ctx.t("New hotel"),
-        total: pending.len(),
+        total: reader.count_hotels(HotelStatus::Pending),
         all: "/admin/hotels?status=pending",
-        items: pending.iter().take(CONSOLE_SHORT_LIST_MAX).map(|it| item(ctx, it)).collect(),
+        items: pending.take(CONSOLE_SHORT_LIST_MAX).map(|it| item(ctx, &it)).collect(),
     }
 }
 
@@ -77,7 +78,7 @@ fn additions(ctx: &PageContext, caller: &Principal) -> Result<Queue, Problem> {
 
 fn partners(ctx: &PageContext) -> Queue {
     let reader = ctx.state.reader();
-    let ids = reader.partners().filter(|id| ctx.state.app.partner_status(*id) == Status::Pending);
+    let ids = ctx.state.app.pending_partners();
     let mut pending: Vec<_> = ids.filter_map(|id| reader.partner(id)).collect();
     pending.sort_by_key(|partner| partner.created_ms);
     let items = pending.iter().take(CONSOLE_SHORT_LIST_MAX).map(|partner| Item {

@@ -9,6 +9,8 @@ use crate::booking::Booking;
 use crate::catalogue::{Hotel, RatePlan, RoomType};
 use crate::codec::decode_first;
 use crate::hold::Hold;
+use crate::ids::BookingId;
+use crate::lookup::Lookup;
 use crate::state::Shared;
 use crate::state::capture::part::decode_page;
 use crate::state::keys::Key;
@@ -32,7 +34,7 @@ pub(super) enum Form {
     Pages(Vec<u8>),
     Holds(Vec<Hold>),
     Keys(Vec<(Key, Stored)>),
-    Bookings(Vec<Arc<Booking>>),
+    Bookings(Vec<Arc<Booking>>, Vec<(Lookup, BookingId)>),
     /// Decoded when they are added: they are few or cheap.
     Bytes(Vec<u8>),
 }
@@ -46,7 +48,12 @@ impl Decoded {
             Part::Cells | Part::Rates => Form::Pages(bytes),
             Part::Holds => Form::Holds(read_all(part, &bytes)?),
             Part::Keys => Form::Keys(read_all(part, &bytes)?),
-            Part::Bookings => Form::Bookings(read_all(part, &bytes)?),
+            Part::Bookings => {
+                let list: Vec<Arc<Booking>> = read_all(part, &bytes)?;
+                let lookups =
+                    list.iter().flat_map(|it| Lookup::of(it).map(|by| (by, it.id))).collect();
+                Form::Bookings(list, lookups)
+            }
             _ => Form::Bytes(bytes),
         };
         Ok(Self { part, form })

@@ -10,7 +10,7 @@ use holdfast_api_types::page::{self, Page, Paging};
 use holdfast_engine::catalogue::{Hotel, HotelDraft, HotelStatus};
 use holdfast_engine::codec::{Decode, Encode};
 use holdfast_engine::command::{AddHotel, Along, ChangeHotel, SetHotelStatus};
-use holdfast_engine::ids::{HotelId, PartnerId};
+use holdfast_engine::ids::{HotelId, HotelIx, PartnerId};
 use holdfast_engine::registry::{Note, Topic};
 use holdfast_engine::{Code, Command, Idempotency, Verb};
 
@@ -48,7 +48,18 @@ impl App {
                 && filter.is_changed.is_none_or(|wanted| wanted == self.has_change_waiting(hotel))
                 && (is_named(&hotel.draft.name.en) || is_named(&hotel.draft.name.th))
         };
-        let wanted = self.all_hotels().filter(|hotel| is_wanted(hotel));
+        let reader = self.reader();
+        let first = page::first_position(paging)?;
+        let own = filter.partner.map(|partner| reader.hotels_of(partner));
+        // Nearly all hotels are live.
+        let rare = [HotelStatus::Draft, HotelStatus::Pending, HotelStatus::Suspended];
+        let status = rare.into_iter().find(|it| filter.status == Some(Status::from(*it)));
+        let positions: Box<dyn Iterator<Item = HotelIx>> = match (&own, status) {
+            (Some(own), _) => Box::new(own.iter().copied()),
+            (None, Some(status)) => Box::new(reader.hotels_with(status, HotelIx(first))),
+            (None, None) => Box::new((first..reader.hotels_count()).map(HotelIx)),
+        };
+        let wanted = positions.filter_map(|ix| reader.hotel(ix)).filter(|hotel| is_wanted(hotel));
         Ok(page::of_positions(paging, wanted.map(|hotel| (hotel.ix.0, hotel)))?)
     }
 }

@@ -18,7 +18,7 @@ use holdfast_engine::registry::{Note, Topic};
 use crate::app::{App, Done, OnBehalfOf};
 use crate::catalogue::ready;
 use crate::limits::{PARTNERS_PENDING_MAX, PENDING_WRITES_MAX};
-use crate::registry::{Row, Table, Transaction};
+use crate::registry::{Row, Table, Transaction, ids_of};
 
 /// A partner with its status.
 #[derive(Debug, Clone)]
@@ -68,6 +68,12 @@ impl App {
         };
         let all = self.reader().partners().filter_map(|id| self.organisation(id).ok());
         Ok(page::of_ids(paging, all.filter(is_wanted).map(|it| (it.partner.id.0, it)))?)
+    }
+
+    /// The organisations that wait for approval.
+    pub fn pending_partners(&self) -> impl Iterator<Item = PartnerId> {
+        let applied = ids_of::<Application>(self.reader(), None).map(PartnerId);
+        applied.filter(|id| self.partner_status(*id) == Status::Pending)
     }
 
     /// Counts a request of a pending organisation. Anybody can found one, so it must not be able to

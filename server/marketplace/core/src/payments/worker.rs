@@ -1,8 +1,8 @@
 //! The leader's worker: finds the bookings whose money is not settled, and retries their steps.
 //!
-//! It stores nothing. A node that becomes leader looks at every booking in memory, and from then on
-//! at those that change. **Invariant:** the thread that applies the log never waits for it, and one
-//! booking has one step under way at a time.
+//! It stores nothing. A node that becomes leader looks at the bookings that are unsettled or on a
+//! hotel's list, and meanwhile and afterwards at those that change. **Invariant:** the thread that
+//! applies the log never waits for it, and one booking has one step under way at a time.
 
 use std::collections::{BTreeSet, HashMap, HashSet, VecDeque};
 use std::pin::pin;
@@ -15,12 +15,12 @@ use holdfast_engine::Event;
 use holdfast_engine::booking::Booking;
 use holdfast_engine::booking::ledger::Step;
 use holdfast_engine::civil::LogTimeMs;
-use holdfast_engine::ids::{BookingId, HotelIx};
-use holdfast_engine::state::arrivals::Dates;
+use holdfast_engine::ids::BookingId;
 use holdfast_replication::Follower;
 use tokio::task::yield_now;
 use tokio::time::sleep_until;
 
+use super::by_hand::Open;
 use crate::jobs::{Changes, Job, OnLoss};
 use crate::outbound::{Breaker, Retries};
 use crate::payments::Unanswered;
@@ -57,12 +57,13 @@ impl Worker {
 
     async fn lead(self, app: App) {
         let mut term = Term::new(&app);
+        let mut backlog = None;
         // New rules may have more to do for bookings that have not changed.
         let rules = app.reader().rules();
         while app.node().leads() && app.reader().rules() == rules {
             match self.0.take() {
                 Some(ids) => ids.into_iter().for_each(|id| term.look_at(id)),
-                None => term.look_at_all().await,
+                None => backlog = Some(unsettled(&app)),
             }
             term.wake();
             show(term.busy.len(), term.failing.len());
@@ -82,12 +83,22 @@ impl Worker {
                         Ok(None) => term.ended(&booking, Ok(())),
                         Err(stall) => term.ended(&booking, Err(stall)),
                     },
+                    () = yield_now(), if backlog.is_some() => {
+                        let ids = Vec::from_iter(backlog.iter_mut().flatten().take(BOOKINGS_PER_TURN));
+                        backlog.take_if(|_| ids.is_empty());
+                        ids.into_iter().for_each(|id| term.look_at(id));
+                    }
                 }
             }
         }
         self.0.stop_collecting();
         show(0, 0);
     }
+}
+
+fn unsettled(app: &App) -> Box<dyn Iterator<Item = BookingId> + Send + '_> {
+    let listed = app.rows::<Open>(None).map(|(_, open)| open.booking);
+    Box::new(app.reader().unsettled_bookings().chain(listed))
 }
 
 fn changed(event: &Event) -> Option<BookingId> {
@@ -152,21 +163,6 @@ impl<'a> Term<'a> {
             }
             Some(Need::At(at)) => _ = self.balances.insert((at, id)),
             Some(Need::Nothing) | None => {}
-        }
-    }
-
-    async fn look_at_all(&mut self) {
-        let reader = self.app.reader();
-        let mut count = 0usize;
-        for hotel in (0..reader.hotels_count()).map(HotelIx) {
-            let ids: Vec<_> = reader.bookings_of_hotel(hotel, Dates::ALL, None).collect();
-            for (_, id) in ids {
-                self.look_at(id);
-                count += 1;
-                if count.is_multiple_of(BOOKINGS_PER_TURN) {
-                    yield_now().await;
-                }
-            }
         }
     }
 

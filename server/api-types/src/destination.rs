@@ -141,10 +141,10 @@ fn with_province(name: &str, code: u8, language: Language) -> String {
     }
 }
 
-/// The sort key of a suggestion: its score, then its id.
+/// The sort key of a suggestion: its score, then the id of a place or the age of a hotel.
 pub type Rank<'a> = ([u8; SCORE_BYTES], Named<'a>);
 
-/// The id of a place or a hotel. Hotel ids are numbers; they sort in the same order as their texts.
+/// The id of a place or a hotel.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Named<'a> {
     Place(&'a str),

@@ -79,6 +79,7 @@ impl Jobs {
             state.photos.clone().files_job(),
             state.webhooks.clone().job(self.webhook_connections),
             state.mailer.clone().job(),
+            app.hotel_names_job(),
             self.workers.credit_notes.job(app.clone()),
             Job::on_every_node("erased_mails", state.privacy.clone().keep_up()),
         ];

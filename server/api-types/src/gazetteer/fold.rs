@@ -4,6 +4,8 @@
 //! match. **Invariant**: normalisation is idempotent, and a name's normalised form always matches
 //! it exactly.
 
+mod grams;
+
 use unicode_normalization::UnicodeNormalization;
 
 /// Thai words at the start of names that people leave out when they search.
@@ -47,7 +49,7 @@ pub enum Match {
 }
 
 /// A name, prepared for repeated matching.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Key {
     /// All words joined, because spellings differ in spaces and hyphens.
     run: Box<str>,

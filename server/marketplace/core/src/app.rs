@@ -90,7 +90,7 @@ impl App {
     pub fn new(node: Node, deployment_key: &[u8; 32], payments: Payments) -> Self {
         let sealer = Sealer::new(deployment_key);
         let in_flight = InFlight::new();
-        let hotel_names = HotelNames::new();
+        let hotel_names = HotelNames::default();
         Self(Arc::new(Inner {
             node,
             sealer,

@@ -141,3 +141,9 @@ pub const AGENT_QUOTA_LOOK_EVERY: Duration = Duration::from_millis(250);
 
 /// Stages that are noted for one sampled request. Later ones count as part of the last.
 pub const STAGE_MARKS_MAX: usize = 32;
+
+/// Changed hotels that one suggestion puts into the index of names before it is answered.
+pub const HOTEL_NAMES_AT_ONCE: usize = 512;
+
+/// How often a node puts changed hotels into that index by itself.
+pub const HOTEL_NAMES_LOOK_EVERY: Duration = Duration::from_secs(1);

@@ -8,6 +8,7 @@ use holdfast_api_types::gazetteer::{Gazetteer, Match};
 use holdfast_api_types::language::Language;
 use holdfast_api_types::limits::DESTINATION_QUERY_CHARS_MAX;
 use holdfast_api_types::page::{self, Page};
+use holdfast_engine::ids::HotelIx;
 
 use crate::app::App;
 
@@ -67,9 +68,23 @@ impl App {
         });
         let mut found: Vec<(Rank<'static>, Suggested)> =
             places.filter(|(rank, _)| is_due(*rank)).collect();
-        let hotels = self.hotel_names().suggest(self.reader(), text, most + 1, is_due);
-        found.extend(hotels.into_iter().map(|(rank, hotel)| (rank, Suggested::Hotel(hotel))));
-        found.sort_unstable_by_key(|(rank, _)| *rank);
+        let reader = self.reader();
+        let last = match after {
+            Some((_, Named::Hotel(id))) => reader.hotel_by_id(id),
+            _ => None,
+        };
+        let from = (
+            after.map(|after| after.0).unwrap_or_default(),
+            HotelIx(last.map_or(0, |last| last.ix.0 + 1)),
+        );
+        for (score, ix) in self.hotel_names().suggest(reader, text, from, most + 1) {
+            let hotel = reader.hotel(ix).filter(|hotel| super::is_listed(hotel));
+            found.extend(
+                hotel.map(|hotel| ((score, Named::Hotel(hotel.id)), Suggested::Hotel(hotel))),
+            );
+        }
+        // Stable: places and hotels are in order already, and never have the same score.
+        found.sort_by_key(|((score, _), _)| *score);
         found
     }
 }

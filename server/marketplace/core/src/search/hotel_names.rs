@@ -1,86 +1,68 @@
 //! Hotel names, prepared for suggestions while typing.
 //!
-//! Each query compares the entries with the catalogue, so no updates are needed and a new name is
-//! found at once. **Invariant:** an entry's keys belong to the record stored with them.
+//! A query first takes in the latest changes of the catalogue, so a new name is found at once. A job
+//! takes in large numbers of them, such as all hotels after a start.
 
-use std::sync::Arc;
+mod index;
 
-use arc_swap::ArcSwap;
-use holdfast_api_types::destination::{Named, Rank};
-use holdfast_api_types::gazetteer::{Key, Kind, Query, Score};
+use holdfast_api_types::gazetteer::{Key, Query};
 use holdfast_engine::Reader;
-use holdfast_engine::catalogue::Hotel;
-use holdfast_engine::ids::HotelIx;
+use parking_lot::RwLock;
 
+use self::index::{Entry, HotelRank, Index};
 use super::is_listed;
+use crate::App;
+use crate::jobs::Job;
+use crate::limits::{HOTEL_NAMES_AT_ONCE, HOTEL_NAMES_LOOK_EVERY};
 
-/// A hotel with its Thai and English names.
-#[derive(Clone)]
-struct Entry {
-    hotel: Arc<Hotel>,
-    keys: Arc<[Key; 2]>,
-}
-
-/// All hotels, by position.
+/// The index, and the number of the last change in it.
 #[derive(Default)]
-pub struct HotelNames {
-    entries: ArcSwap<Vec<Entry>>,
-}
+pub struct HotelNames(RwLock<(Index, u64)>);
 
 impl HotelNames {
-    pub fn new() -> Self {
-        Self::default()
-    }
-
-    /// The best `most` of the listed hotels whose name may start with the text and whose rank
-    /// `is_due`, in no order.
-    pub fn suggest(
+    /// The best `most` of the listed hotels whose names match the text, from a rank on.
+    pub(super) fn suggest(
         &self,
         reader: &Reader,
         text: &str,
+        from: HotelRank,
         most: usize,
-        is_due: impl Fn(Rank<'static>) -> bool,
-    ) -> Vec<(Rank<'static>, Arc<Hotel>)> {
-        let query = Query::new(text);
-        if query.is_empty() {
-            return Vec::new();
-        }
-        let entries = self.current(reader);
-        let listed = entries.iter().filter(|entry| is_listed(&entry.hotel));
-        let ranked = listed.filter_map(|Entry { hotel, keys }| {
-            let score = Score::best(keys.iter(), &query, Kind::Hotel, hotel.draft.stars.into())?;
-            Some(((score.to_bytes(), Named::Hotel(hotel.id)), hotel))
-        });
-        let mut found: Vec<_> = ranked.filter(|(rank, _)| is_due(*rank)).collect();
-        if found.len() > most {
-            found.select_nth_unstable_by_key(most, |(rank, _)| *rank);
-            found.truncate(most);
-        }
-        found.into_iter().map(|(rank, hotel)| (rank, Arc::clone(hotel))).collect()
+    ) -> Vec<HotelRank> {
+        self.catch_up(reader);
+        self.0.read().0.find(&Query::new(text), from, most)
     }
 
-    /// The entries, updated to the current catalogue. Two callers may both do the work; either
-    /// result is complete.
-    fn current(&self, reader: &Reader) -> Arc<Vec<Entry>> {
-        let known = self.entries.load_full();
-        let hotels: Vec<Arc<Hotel>> =
-            (0..reader.hotels_count()).filter_map(|at| reader.hotel(HotelIx(at))).collect();
-        let stands = |(entry, hotel): (&Entry, &Arc<Hotel>)| Arc::ptr_eq(&entry.hotel, hotel);
-        if known.len() == hotels.len() && known.iter().zip(&hotels).all(stands) {
-            return known;
+    /// Takes in a bounded number of changes. Returns whether those were all.
+    fn catch_up(&self, reader: &Reader) -> bool {
+        for _ in 0..HOTEL_NAMES_AT_ONCE {
+            let known = self.0.read().1;
+            let Some((number, ix)) = reader.hotel_changed_after(known) else { return true };
+            let entry = reader.hotel(ix).filter(|hotel| is_listed(hotel)).map(|hotel| {
+                let name = &hotel.draft.name;
+                Entry { names: [Key::new(&name.th), Key::new(&name.en)], stars: hotel.draft.stars }
+            });
+            let (index, last) = &mut *self.0.write();
+            // Otherwise another caller was faster.
+            if *last == known {
+                index.put(ix, entry);
+                *last = number;
+            }
         }
-        let entries = hotels.into_iter().enumerate().map(|(at, hotel)| {
-            let same = known.get(at).filter(|entry| entry.hotel.draft.name == hotel.draft.name);
-            let keys = same.map_or_else(|| keys_of(&hotel), |entry| Arc::clone(&entry.keys));
-            Entry { hotel, keys }
-        });
-        let entries = Arc::new(entries.collect::<Vec<_>>());
-        self.entries.store(Arc::clone(&entries));
-        entries
+        false
     }
 }
 
-fn keys_of(hotel: &Hotel) -> Arc<[Key; 2]> {
-    let name = &hotel.draft.name;
-    Arc::new([Key::new(&name.th), Key::new(&name.en)])
+impl App {
+    /// Keeps the index of hotel names up to date.
+    pub fn hotel_names_job(&self) -> Job {
+        let app = self.clone();
+        Job::on_every_node("hotel_names", async move {
+            loop {
+                while !app.hotel_names().catch_up(app.reader()) {
+                    tokio::task::yield_now().await;
+                }
+                tokio::time::sleep(HOTEL_NAMES_LOOK_EVERY).await;
+            }
+        })
+    }
 }

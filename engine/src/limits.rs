@@ -254,6 +254,9 @@ pub const ARI_RUNS_MAX: usize = 32;
 pub const HORIZON_NIGHTS_DEFAULT: u16 = 730;
 /// Longest stay of a hotel that sets none, in nights.
 pub const MAX_STAY_DEFAULT: u16 = 30;
+/// Hotels that a search may pass over, by their place or its filters, for each one in its budget.
+pub const SEARCH_SKIPS_PER_HOTEL: usize = 32;
+
 /// Steps of the search for a party's cheapest split on one rate plan. If it would take more, the
 /// party is split evenly.
 pub const SPLIT_STEPS_MAX: usize = 12_000;

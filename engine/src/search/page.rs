@@ -14,6 +14,8 @@ pub struct Page {
     pub items: Vec<Found>,
     /// Matching hotels on all pages.
     pub total: usize,
+    /// The budget has ended before the area, so there may be more hotels, and better ones.
+    pub is_partial: bool,
     /// There are more after this page.
     pub more: bool,
     /// For at least one hotel considered, the check-in is today or later.
@@ -110,9 +112,9 @@ impl Best {
         self.behind += results;
     }
 
-    pub(super) fn page(self) -> Page {
+    pub(super) fn page(self, is_partial: bool) -> Page {
         let more = self.behind > self.limit;
         let items = self.items.into_sorted_vec().into_iter().map(|item| item.0).collect();
-        Page { items, total: self.total, more, ahead: self.ahead, past: self.past }
+        Page { items, total: self.total, is_partial, more, ahead: self.ahead, past: self.past }
     }
 }

@@ -20,8 +20,7 @@ use crate::zone;
 const PER_DEGREE: i32 = 10;
 /// Micro-degrees of one grid square.
 const SQUARE_E6: i32 = 1_000_000 / PER_DEGREE;
-/// Most grid squares that one search looks up. For a larger area it reads the hotels of all
-/// provinces.
+/// Most grid squares that one search looks up. For a larger area it takes all hotels.
 const SQUARES_MAX: i64 = 4_096;
 /// Hotels of one chunk: about 20 KB with ten offerings each.
 const CHUNK: usize = 64;
@@ -111,6 +110,23 @@ impl Chunk {
         })
     }
 
+    pub(super) const fn len(&self) -> usize {
+        self.entries.len()
+    }
+
+    /// Orders the chunks of a circle by the distance of their square, and otherwise shuffles them.
+    pub(super) fn turn(&self, area: Area) -> Option<(u32, u32)> {
+        let first = self.entries.first()?;
+        let middle = |e6: i32| e6 - e6.rem_euclid(SQUARE_E6) + SQUARE_E6 / 2;
+        let distance = match area {
+            Area::Circle { lat_e6, lon_e6, .. } => {
+                distance_m((lat_e6, lon_e6), (middle(first.lat_e6), middle(first.lon_e6)))
+            }
+            _ => 0,
+        };
+        Some((distance, first.hotel.0.wrapping_mul(0x9e37_79b9)))
+    }
+
     fn holds(&self, hotel: HotelIx) -> bool {
         self.hotels.is_some_and(|(first, last)| (first.0..=last.0).contains(&hotel.0))
             && self.entries.iter().any(|entry| entry.hotel == hotel)
@@ -198,7 +214,11 @@ impl Places {
         let squares =
             (i64::from(lat1) - i64::from(lat0) + 1) * (i64::from(lon1) - i64::from(lon0) + 1);
         if squares > SQUARES_MAX {
-            return provinces.values().cloned().collect();
+            // A budget takes the nearest squares of a circle.
+            return match area {
+                Area::Circle { .. } => self.squares.pin().values().cloned().collect(),
+                _ => provinces.values().cloned().collect(),
+            };
         }
         let columns = move |lat| (lon0..=lon1).map(move |lon| (lat, lon));
         let known = self.squares.pin();

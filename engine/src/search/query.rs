@@ -2,6 +2,7 @@
 //! time.
 
 mod ahead;
+mod budget;
 mod compare;
 mod named;
 mod question;
@@ -19,7 +20,7 @@ pub use named::Named;
 pub use question::{Filters, Found, Query, Sort};
 
 use super::page::{Best, Page};
-use super::places::{Entry, List, Sale};
+use super::places::{Area, Chunk, Entry, Sale};
 use crate::catalogue::{Guests, Hotel, Offering};
 use crate::ids::RoomTypeIx;
 use crate::inventory::{Cell, Span};
@@ -36,19 +37,29 @@ impl Reader {
     /// nothing can be booked, are left out. Prices are compared in baht, without reference rates.
     #[must_use]
     pub fn search(&self, query: &Query) -> Page {
-        self.search_by(query, Comparison::BAHT)
+        self.search_by(query, Comparison::BAHT, usize::MAX)
     }
 
-    /// As [`Self::search`], with prices compared in a currency of the caller's choice.
+    /// As [`Self::search`], with prices compared in a currency of the caller's choice. It reads the
+    /// calendars of about `most` hotels at most.
     #[must_use]
-    pub fn search_by(&self, query: &Query, comparison: Comparison<'_>) -> Page {
+    pub fn search_by(&self, query: &Query, comparison: Comparison<'_>, most: usize) -> Page {
         self.answer(query, comparison, |asked| {
             let nights = self.summaries_for(asked);
             let lists = self.shared.places.near(query.area);
-            let ranked = nights.and_then(|nights| self.look_by_rank(asked, &lists, &nights));
-            ranked.unwrap_or_else(|| self.look_at_all(asked, &lists)).page()
+            let (chunks, is_partial) = asked.within_budget(&lists, most);
+            let ranked = nights.and_then(|nights| self.look_by_rank(asked, &chunks, &nights));
+            ranked.unwrap_or_else(|| self.look_at_all(asked, &chunks)).page(is_partial)
         })
         .unwrap_or_default()
+    }
+
+    /// Whether the area may have more than this many hotels.
+    #[must_use]
+    pub fn has_more_hotels(&self, area: Area, than: usize) -> bool {
+        let lists =
+            if self.hotels_count() as usize > than { self.places.near(area) } else { Vec::new() };
+        lists.iter().flat_map(|list| list.iter()).map(|chunk| chunk.len()).sum::<usize>() > than
     }
 
     /// Gives `look` the query with the data that it needs. `None` for a stay outside the window.
@@ -79,9 +90,9 @@ impl Reader {
     }
 
     /// Reads the calendars of all hotels, in order.
-    fn look_at_all(&self, asked: &SearchRequest<'_>, lists: &[List]) -> Best {
+    fn look_at_all(&self, asked: &SearchRequest<'_>, chunks: &[&Chunk]) -> Best {
         let (mut best, mut ahead) = (Best::of(asked.query), Ahead::default());
-        for chunk in lists.iter().flat_map(|list| list.iter()) {
+        for chunk in chunks {
             for (entry, offerings) in chunk.hotels() {
                 let Some(distance_m) = asked.admits(entry) else { continue };
                 if self.is_ahead(asked, entry, &mut best) {
@@ -299,6 +310,7 @@ struct SearchRequest<'a> {
     taxes: &'a Table,
     /// The nights and the date of departure.
     span: &'a Span,
+
     /// Whether the check-in is in the past in the default zone.
     home_is_past: OnceCell<bool>,
     scale: Scale<'a>,

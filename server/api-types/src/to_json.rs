@@ -90,7 +90,7 @@ objects! {
     Money { amount, currency }
     MinimalHold { id, status, quote, expires_at }
     MinimalQuote { total }
-    SearchPage<'_> { items, total, next_cursor }
+    SearchPage<'_> { items, total, total_is_lower_bound: if_true, next_cursor }
     FoundItem<'_> { hotel, offer, distance_km }
     AvailabilityList<'_> { items }
     AvailabilityItem<'_> { hotel_id, offer }
@@ -275,7 +275,12 @@ mod tests {
         let offers = [Some(offer(true)), Some(offer(false)), None];
         let items = offers.map(|offer| AvailabilityItem { hotel_id: Shown(HotelId(3)), offer });
         assert_like_serde(&AvailabilityList { items: items.into() });
-        assert_like_serde(&SearchPage { items: Vec::new(), total: 9, next_cursor: None });
+        assert_like_serde(&SearchPage {
+            items: Vec::new(),
+            total: 9,
+            total_is_lower_bound: true,
+            next_cursor: None,
+        });
     }
 
     #[test]

@@ -40,6 +40,7 @@ use crate::limits::{
 /// The lanes of a node.
 pub struct Lanes {
     reads: Lane,
+    long_reads: Lane,
     holds: Lane,
     bookings: Lane,
     /// For requests on the shared runtime.
@@ -90,6 +91,7 @@ impl Lanes {
         };
         Ok(Self {
             reads: lane(reads),
+            long_reads: lane(reads),
             holds: lane(holds),
             bookings: lane(bookings),
             shared: Shedding::default(),
@@ -118,8 +120,7 @@ impl Lanes {
         let (permit, waited) = lane.enter().await.ok_or_else(|| shed(class))?;
         let threads =
             if class == Class::Read && (waited || lane.is_crowded() || lane.has_others().await) {
-                let is_busy = self.is_busy.load(Ordering::Relaxed);
-                Some(if is_busy { &self.readers } else { &self.prompt_readers }.handle().clone())
+                Some(self.aside().handle().clone())
             } else {
                 None
             };
@@ -128,6 +129,25 @@ impl Lanes {
             place: waits::WorkPermit::new(Arc::clone(&lane.places), permit),
             threads,
         })
+    }
+
+    fn aside(&self) -> &Background {
+        if self.is_busy.load(Ordering::Relaxed) { &self.readers } else { &self.prompt_readers }
+    }
+
+    /// Runs a long read away from the thread of its request. A read gives up its place when it
+    /// waits, so long ones have a lane of their own; 503 if that is full.
+    pub async fn run_long<T: Send + 'static>(
+        &self,
+        read: impl FnOnce() -> Result<T, Problem> + Send + 'static,
+    ) -> Result<T, Problem> {
+        let (place, _) = self.long_reads.enter().await.ok_or_else(|| shed(Class::Read))?;
+        self.aside()
+            .run(async move {
+                let _place = place;
+                read()
+            })
+            .await
     }
 
     /// Records that a single hold was refused for lack of rooms, so that fewer are shed.

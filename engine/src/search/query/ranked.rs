@@ -12,7 +12,7 @@ use super::{Ahead, Candidate, SearchRequest, summarise};
 use crate::money::Amount;
 use crate::quote;
 use crate::search::page::Best;
-use crate::search::places::{Entry, List};
+use crate::search::places::{Chunk, Entry};
 use crate::search::summary::NightSummaries;
 use crate::state::Reader;
 
@@ -32,17 +32,17 @@ impl Reader {
         self.shared.summaries.over(self.shared.cells.span(stay.check_in, stay.nights()))
     }
 
-    /// The best hotels of the lists, which were read after the summaries were taken. `None` if the
+    /// The best hotels of the chunks, which were read after the summaries were taken. `None` if the
     /// catalogue has changed since.
     pub(super) fn look_by_rank(
         &self,
         asked: &SearchRequest<'_>,
-        lists: &[List],
+        chunks: &[&Chunk],
         nights: &NightSummaries<'_>,
     ) -> Option<Best> {
         let (mut best, mut ahead) = (Best::of(asked.query), Ahead::default());
         let (mut candidates, mut ranks) = (Vec::with_capacity(RANKED), Vec::with_capacity(RANKED));
-        for chunk in lists.iter().flat_map(|list| list.iter()) {
+        for chunk in chunks {
             for (entry, offerings) in chunk.hotels() {
                 let Some(distance_m) = asked.admits(entry) else { continue };
                 if !self.is_ahead(asked, entry, &mut best) {

@@ -28,7 +28,14 @@ pub async fn search(
     request: Request,
 ) -> Result<Reply, Problem> {
     let search = state.app.search_request(&params)?;
-    let found = state.app.search(principal.as_deref(), &search)?;
+    let found = if state.app.is_large(Some(search.place)) {
+        let app = state.app.clone();
+        let search = search.clone();
+        Box::pin(state.lanes.run_long(move || Ok(app.search(principal.as_deref(), &search)?)))
+            .await?
+    } else {
+        state.app.search(principal.as_deref(), &search)?
+    };
     let language = Language::choose(params.lang, request.headers());
     let page = search_page(&params, &search, &found, Wording { language, cards: &state.cards });
     Ok(Reply::written(StatusCode::OK, &page).language(language).by_caller().kept(Keep::Reader))

@@ -147,3 +147,9 @@ pub const HOTEL_NAMES_AT_ONCE: usize = 512;
 
 /// How often a node puts changed hotels into that index by itself.
 pub const HOTEL_NAMES_LOOK_EVERY: Duration = Duration::from_secs(1);
+
+/// Hotels whose calendars one search reads for a caller without an account, and for a page.
+pub const SEARCH_HOTELS_ANONYMOUS: usize = 8_192;
+
+/// Hotels of an area above which its searches yield to other work.
+pub const SEARCH_HOTELS_LARGE: usize = 4_096;

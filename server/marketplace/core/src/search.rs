@@ -12,7 +12,7 @@ use std::cell::OnceCell;
 use std::sync::Arc;
 
 use holdfast_api_types::error::Error;
-use holdfast_api_types::principal::Principal;
+use holdfast_api_types::principal::{Credential, Principal};
 use holdfast_api_types::search::SearchParams;
 use holdfast_api_types::search::request::{SearchPlace, SearchRequest};
 use holdfast_engine::catalogue::{Hotel, HotelStatus, RatePlan, RoomType};
@@ -25,7 +25,7 @@ use holdfast_engine::zone::{self, Zone};
 use holdfast_engine::{Code, Reader};
 
 use crate::app::App;
-use crate::limits::AROUND_HOTEL_M;
+use crate::limits::{AROUND_HOTEL_M, SEARCH_HOTELS_ANONYMOUS, SEARCH_HOTELS_LARGE};
 
 /// One page of a search.
 #[derive(Debug)]
@@ -33,6 +33,8 @@ pub struct SearchResult {
     pub items: Vec<FoundOffer>,
     /// Matching hotels on all pages.
     pub total: usize,
+    /// Whether the budget has ended before the area.
+    pub is_partial: bool,
     /// Where the next page begins, if there is one; see [`SearchRequest::after`].
     pub next_after: Option<(i64, HotelId)>,
     /// Log time of the search.
@@ -99,7 +101,9 @@ impl App {
             after: request.after,
             limit: request.limit,
         };
-        let page = reader.search_by(&query, Comparison { currency, conversion: &conversion });
+        let has_account = principal.is_some_and(|it| it.credential != Credential::Visitor);
+        let most = if has_account { usize::MAX } else { SEARCH_HOTELS_ANONYMOUS };
+        let page = reader.search_by(&query, Comparison { currency, conversion: &conversion }, most);
         check_past(reader, (page.ahead, page.past), request.stay, now_ms)?;
         let last = page.items.last().filter(|_| page.more);
         let next_after = last.map(|last| (last.key, last.id));
@@ -111,7 +115,26 @@ impl App {
             FoundOffer::of(reader, hotel, found)
         });
         let items = items.collect();
-        Ok(SearchResult { items, total: page.total, next_after, now_ms, rates: used.into_inner() })
+        Ok(SearchResult {
+            items,
+            total: page.total,
+            is_partial: page.is_partial,
+            next_after,
+            now_ms,
+            rates: used.into_inner(),
+        })
+    }
+
+    /// Whether a search of this place should yield to other work; without one, whether any may.
+    #[must_use]
+    pub fn is_large(&self, place: Option<SearchPlace>) -> bool {
+        let reader = self.reader();
+        match place {
+            Some(place) => self
+                .area_of(None, place)
+                .is_ok_and(|area| reader.has_more_hotels(area, SEARCH_HOTELS_LARGE)),
+            None => reader.hotels_count() as usize > SEARCH_HOTELS_LARGE,
+        }
     }
 
     /// The cheapest offer that a search finds for anyone. `None` if there is none, or if no rate

@@ -43,6 +43,7 @@ pub fn search_page<'a>(
     SearchPage {
         items: items.collect(),
         total: found.total,
+        total_is_lower_bound: found.is_partial,
         next_cursor: found
             .next_after
             .map(|(key, hotel)| params.cursor_after(key, hotel, found.rates.as_ref())),

@@ -41,6 +41,12 @@ struct Popular {
 
 pub async fn page(ctx: PageContext) -> Answer {
     ctx.may_anyone(Operation::Search).await?;
+    // Its destinations are among the largest.
+    let is_large = ctx.state.is_large(None);
+    super::run::render_aside_if(is_large, ctx, render).await
+}
+
+fn render(ctx: PageContext) -> Answer {
     let search = Search::usual(&ctx);
     let popular = POPULAR.iter().filter_map(|(id, scene)| {
         let place = DestinationView::of(&ctx.state.destination(id)?, ctx.language);

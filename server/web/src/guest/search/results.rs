@@ -36,6 +36,7 @@ struct Page<'a> {
 
 struct Results {
     total: usize,
+    is_partial: bool,
     rooms: u16,
     /// The link to the same search with another number of rooms, and its text.
     other: Option<(String, String)>,
@@ -81,6 +82,11 @@ pub async fn page(ctx: PageContext) -> Answer {
             None => ctx.see(search.address()),
         };
     }
+    let is_large = read.is_ok() && search.is_large(&ctx);
+    super::run::render_aside_if(is_large, ctx, |ctx| render(ctx, search, read)).await
+}
+
+fn render(ctx: PageContext, mut search: Search, read: Result<(), Problem>) -> Answer {
     let (ctx, results) = match read.and_then(|()| Results::of(&ctx, &search)) {
         Ok(results) => (ctx, Some(results)),
         Err(problem) if problem.status.is_server_error() => return Err(problem),
@@ -130,6 +136,7 @@ impl Results {
         let wants_map = search.filters.get("view") == "map";
         Ok(Self {
             total: page.total,
+            is_partial: page.total_is_lower_bound,
             rooms: found.rooms,
             other,
             cards: both.map(|(one, item)| Card::of(ctx, one, item, &found, &trip)).collect(),

@@ -125,12 +125,22 @@ impl Search {
         Ok(SearchRun { rooms, params, request, result, other: None })
     }
 
+    pub fn is_large(&self, ctx: &PageContext) -> bool {
+        let place = || {
+            let params: SearchParams =
+                parse_query(&self.for_api(self.trip.room_choices().0).to_string()).ok()?;
+            Some(params.check().ok()?.place)
+        };
+        ctx.state.is_large(None) && ctx.state.is_large(place())
+    }
+
     /// How many hotels it finds, and the lowest total in whole units; `None` if it finds none.
-    pub fn probe(&self, ctx: &PageContext) -> Option<(usize, String)> {
+    pub fn probe(&self, ctx: &PageContext) -> Option<(String, String)> {
         let by_price = Self { filters: self.filters.clone().with("sort", "price"), ..self.clone() };
         let found = by_price.run(ctx, 1, "").ok()?;
         let page = found.page(ctx);
-        Some((page.total, labels::rounded(ctx, compared(page.items.first()?))))
+        let hotels = format!("{}{}", page.total, if page.total_is_lower_bound { "+" } else { "" });
+        Some((hotels, labels::rounded(ctx, compared(page.items.first()?))))
     }
 }
 
@@ -145,4 +155,17 @@ impl SearchRun {
 /// The total in the search's currency, if a rate gives it.
 pub fn compared<'i>(item: &'i FoundItem<'_>) -> &'i Money {
     item.offer.approx.as_ref().unwrap_or(&item.offer.total)
+}
+
+/// Renders a page with large searches where it yields to other work.
+pub async fn render_aside_if(
+    is_large: bool,
+    ctx: PageContext,
+    render: impl FnOnce(PageContext) -> Answer + Send + 'static,
+) -> Answer {
+    if !is_large {
+        return render(ctx);
+    }
+    let state = ctx.state.clone();
+    state.lanes.run_long(move || render(ctx)).await
 }

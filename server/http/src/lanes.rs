@@ -34,7 +34,7 @@ pub(crate) use self::shedding::Shedding;
 use crate::background::Background;
 use crate::limits::{
     BUSY_LOOK_EVERY, BUSY_PERCENT, LANE_PLACES, LANE_QUEUE_MAX, LANE_WAIT_MAX, READS_NICE,
-    READS_PER_PROCESSOR,
+    READS_PER_PROCESSOR, SHED_OTHERS_MIN,
 };
 
 /// The lanes of a node.
@@ -55,6 +55,7 @@ pub struct Lanes {
 
 struct Lane {
     places: Arc<Semaphore>,
+    size: usize,
     /// The places that are free while there is one request for each processor.
     spare: usize,
     waiting: AtomicUsize,
@@ -83,11 +84,11 @@ impl Lanes {
         queue_max: usize,
         wait_max: Duration,
     ) -> io::Result<Self> {
-        let lane = |places: usize| {
-            let spare = places.saturating_sub(processors());
-            let places = Arc::new(Semaphore::new(places));
+        let lane = |size: usize| {
+            let spare = size.saturating_sub(processors());
+            let places = Arc::new(Semaphore::new(size));
             let waiting = AtomicUsize::new(0);
-            Lane { places, spare, waiting, queue_max, wait_max }
+            Lane { places, size, spare, waiting, queue_max, wait_max }
         };
         Ok(Self {
             reads: lane(reads),
@@ -114,7 +115,7 @@ impl Lanes {
             Class::Hold => &self.holds,
             Class::Booking => &self.bookings,
         };
-        if self.shared.sheds(class) {
+        if self.shared.sheds(class) && self.has_others() {
             return Err(shed(class));
         }
         let (permit, waited) = lane.enter().await.ok_or_else(|| shed(class))?;
@@ -129,6 +130,13 @@ impl Lanes {
             place: waits::WorkPermit::new(Arc::clone(&lane.places), permit),
             threads,
         })
+    }
+
+    /// Whether other requests are at work. The long requests of a few clients make timers late too,
+    /// although nothing queues behind them.
+    fn has_others(&self) -> bool {
+        let lanes = [&self.reads, &self.long_reads, &self.holds, &self.bookings];
+        lanes.into_iter().map(Lane::taken).sum::<usize>() >= SHED_OTHERS_MIN
     }
 
     fn aside(&self) -> &Background {
@@ -181,6 +189,10 @@ impl Lanes {
 }
 
 impl Lane {
+    fn taken(&self) -> usize {
+        self.size - self.places.available_permits()
+    }
+
     /// Whether more requests have a place than there are processors.
     fn is_crowded(&self) -> bool {
         self.places.available_permits() < self.spare
@@ -297,6 +309,7 @@ mod tests {
 
     /// How many of a thousand requests of each class are shed.
     async fn shed_of_each(lanes: &Lanes) -> [u32; 3] {
+        let _others = lanes.bookings.places.acquire_many(SHED_OTHERS_MIN as u32).await;
         let mut shed = [0; 3];
         for (class, shed) in [Class::Read, Class::Hold, Class::Booking].into_iter().zip(&mut shed) {
             for _ in 0..1_000 {
@@ -304,6 +317,17 @@ mod tests {
             }
         }
         shed
+    }
+
+    #[tokio::test]
+    async fn a_client_with_one_long_request_at_a_time_is_not_shed() {
+        let lanes = Lanes::open().unwrap();
+        for _ in 0..100 {
+            lanes.shared.saw(LAG_BOOKINGS_MAX * 2);
+            for class in Class::ALL {
+                assert!(lanes.enter(class).await.is_ok());
+            }
+        }
     }
 
     #[tokio::test]

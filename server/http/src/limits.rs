@@ -226,6 +226,9 @@ pub const SHED_SPARED_MAX: u32 = 256;
 /// Standing lag above which bookings are shed too.
 pub const LAG_BOOKINGS_MAX: Duration = Duration::from_millis(250);
 
+/// Other requests that must be at work for one to be shed because of a lag.
+pub const SHED_OTHERS_MIN: usize = 2;
+
 /// By how many of a thousand requests shedding increases with each measurement above the limit.
 pub const SHED_MORE: u32 = 50;
 

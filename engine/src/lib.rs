@@ -21,6 +21,7 @@ pub mod ari;
 pub mod block;
 pub mod booking;
 pub mod calendar;
+pub mod capacity;
 pub mod catalogue;
 pub mod civil;
 pub mod codec;

@@ -245,6 +245,19 @@ pub const REGISTRY_VALUE_BYTES_MAX: usize = 512 * 1_024;
 /// Reads, writes and notes of one transaction, together.
 pub const TRANSACTION_ITEMS_MAX: usize = 4_096;
 
+/// Addresses of guests that have a key, from rules 2 on. At this limit, only known guests can book.
+pub const GUESTS_MAX: usize = 64_000_000;
+/// The greatest value of `capacity.hotels`.
+pub const HOTELS_CEILING: u32 = 1 << 22;
+/// The greatest value of `capacity.room_types`.
+pub const ROOM_TYPES_CEILING: u32 = 1 << 24;
+/// The greatest value of `capacity.rate_plans`.
+pub const RATE_PLANS_CEILING: u32 = 1 << 25;
+/// The greatest value of the other capacities, except for dated rules.
+pub const RECORDS_CEILING: u32 = 256_000_000;
+/// Records in all tables of the registry together.
+pub const REGISTRY_TOTAL_MAX: usize = 512_000_000;
+
 // No command reads what follows: any build may change it.
 
 /// Runs of equal nights whose old and new values the event of one ARI line lists, for each

@@ -5,7 +5,7 @@
 //! without a new version of the engine's rules. **Invariant**: no version is used for two writes
 //! of one key, even if the record was removed in between.
 //!
-//! Apply reads only [`AGENT_QUOTA`], [`WITHHELD`], and the lines that a
+//! Apply reads only [`AGENT_QUOTA`], [`WITHHELD`], [`CAPACITIES`], and the lines that a
 //! [`crate::command::AllotStaged`] names.
 
 use crate::civil::LogTimeMs;
@@ -17,6 +17,9 @@ pub const AGENT_QUOTA: Key = Key { table: 66, id: 0 };
 
 /// The table of what admins keep from guests, by its id. A record is the reason, as a `String`.
 pub const WITHHELD: u8 = 100;
+
+/// The table of raised capacities, by [`crate::capacity::Capacity::id`]. A record is a `u32`.
+pub const CAPACITIES: u8 = 106;
 
 /// Names a record. Keys are ordered by table, then by id.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Encode, Decode)]

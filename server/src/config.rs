@@ -3,6 +3,7 @@
 //! A new key needs a field here or in its section, and its lines in `config/reference.toml`. Values
 //! are checked before anything is opened, and the result never changes while the process runs.
 
+mod capacity;
 pub mod cluster;
 pub mod environment;
 mod layers;
@@ -28,6 +29,7 @@ use holdfast_http::settings::transport;
 pub use holdfast_http::settings::{Shares, Transport};
 use holdfast_marketplace::accounts::oidc::settings as oidc;
 use holdfast_marketplace::audit::limits::{AUDIT_BYTES_DEFAULT, AUDIT_BYTES_MIN};
+use holdfast_marketplace::capacity::Capacity;
 use holdfast_marketplace::mail::settings as mail;
 use holdfast_marketplace::privacy::limits::{PURGE_WITHIN_DEFAULT, PURGE_WITHIN_MIN};
 use holdfast_replication::limits::{
@@ -126,6 +128,8 @@ pub struct Config {
     /// Whether new photos and room types of approved hotels wait for an admin. Default `false`. In a
     /// file: `hold_back` under `[moderation]`.
     pub holds_back_additions: bool,
+    /// The values to which the leader raises capacities. In a file: `[capacity]`.
+    pub capacities: Vec<(Capacity, u32)>,
     /// `None`: there are no pages. In a file: `[pages]`.
     pub pages: Option<holdfast_web::Settings>,
     /// `None`: no traces are exported. In a file: `[telemetry]`.
@@ -179,6 +183,7 @@ struct File {
     mirror: holdfast_mirror::settings::File,
     webhooks: FileWebhooks,
     moderation: FileModeration,
+    capacity: capacity::File,
     mail: mail::File,
     payments: holdfast_marketplace::payments::settings::File,
     pages: holdfast_web::settings::File,
@@ -238,6 +243,8 @@ pub enum Error {
          at least 1m"
     )]
     PurgeWithin { found: String },
+    #[error(transparent)]
+    Capacity(#[from] capacity::Error),
     #[error("feed.max_mib is {found}; it must be at least {}", FEED_BYTES_MIN / MIB)]
     FeedMax { found: u64 },
     #[error("audit.max_mib is {found}; it must be at least {}", AUDIT_BYTES_MIN / MIB)]
@@ -331,6 +338,7 @@ impl Config {
             mail: file.mail.check()?,
             payments: file.payments.check()?,
             pages: file.pages.check()?,
+            capacities: file.capacity.check()?,
             holds_back_additions: file.moderation.hold_back.unwrap_or(false),
             media_url: file.media.public_url()?,
             media_store: file.media.check()?,

@@ -122,6 +122,7 @@ impl WithHold<'_, Confirm> {
             return Err(Code::StateConflict.into());
         }
         writer.check_bookings(terms.principal)?;
+        writer.check_guest(self.verb.guest.guest)?;
         if revival.is_none() && !(writer.cells_hold(terms) && writer.promo_reserved(terms)) {
             return Err(Code::Invariant.into());
         }

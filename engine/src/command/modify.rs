@@ -57,6 +57,7 @@ impl Steps for Modify {
         }
         writer.check_settled(Due::Hotel(hotel.ix))?;
         writer.check_promo_settled(&booking)?;
+        self.guest.iter().try_for_each(|sealed| writer.check_guest(sealed.guest))?;
         let terms = check_change_in_log(writer, &hotel, &booking, &self.wanted)?;
         if self.expected_total.is_some_and(|expected| expected != terms.total) {
             return Err(Refusal { total: Some(terms.total), ..Code::PriceChanged.into() }.into());

@@ -172,6 +172,7 @@ impl Steps for AwaitTransfer {
         {
             return Err(Code::Malformed.into());
         }
+        writer.check_guest(self.guest)?;
         let hold = writer.shared.hold(self.hold).ok_or(Code::NotFound)?;
         match hold.status_at(writer.now_ms) {
             Status::Confirming(payment) if payment.intent == self.intent => Ok(hold),

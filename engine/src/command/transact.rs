@@ -16,7 +16,9 @@ pub use withhold::Withhold;
 use crate::codec::{Decode, Encode};
 use crate::command::Principal;
 use crate::event::Event;
-use crate::limits::{REGISTRY_VALUE_BYTES_MAX, TEXT_BYTES_MAX, TRANSACTION_ITEMS_MAX};
+use crate::limits::{
+    REGISTRY_TOTAL_MAX, REGISTRY_VALUE_BYTES_MAX, TEXT_BYTES_MAX, TRANSACTION_ITEMS_MAX,
+};
 use crate::outcome::Outcome;
 use crate::refusal::Code;
 use crate::registry::{Key, Note, Value, Version};
@@ -39,13 +41,17 @@ pub struct Transact {
 }
 
 impl Transact {
-    /// In order: malformed, [`Outcome::Outdated`], capacity of a table, the refusals of `along`.
+    /// In order: malformed, [`Outcome::Outdated`], a capacity that would fall, a full table, the
+    /// refusals of `along`.
     pub(crate) fn apply(&self, writer: &mut Writer) -> Outcome {
         if !self.fits() {
             return Code::Malformed.into();
         }
         if !writer.shared.registry().has_versions(&self.expected) {
             return Outcome::Outdated;
+        }
+        if !writer.keeps_capacities(&self.writes) {
+            return Code::Malformed.into();
         }
         if !self.has_room(writer) {
             return Code::CapacityReached.into();
@@ -62,6 +68,7 @@ impl Transact {
         }
         // From here the command must succeed.
         writer.write_registry(&self.writes);
+        self.writes.iter().for_each(|(key, _)| writer.adopt_capacity(*key));
         writer.events.extend(self.notes.iter().map(|note| Event::Noted(Arc::new(note.clone()))));
         if self.answer.is_empty() { outcome } else { Outcome::Answered(self.answer.clone().into()) }
     }
@@ -88,6 +95,7 @@ impl Transact {
         tables.chunk_by(PartialEq::eq).all(|new| {
             let known = new.first().map_or(0, |table| registry.count(*table));
             known + new.len() <= writer.bounds.registry_records
+                && registry.records.len() + tables.len() <= REGISTRY_TOTAL_MAX
         })
     }
 }

@@ -19,7 +19,7 @@ use crate::money::Amount;
 use crate::storage::{Aside, Marked};
 use crate::sync::AtomicUsize;
 
-const SEGMENT: usize = 1_024;
+const SEGMENT: usize = 4_096;
 
 type Segment = OnceLock<Box<[ArcSwapOption<DatedNights>]>>;
 
@@ -119,7 +119,7 @@ impl DatedNights {
 pub struct Overlays {
     segments: Box<[Segment]>,
     nights: AtomicUsize,
-    nights_max: usize,
+    nights_max: AtomicUsize,
     aside: Aside<Option<Arc<DatedNights>>>,
 }
 
@@ -131,7 +131,7 @@ impl Overlays {
         Self {
             segments: (0..segments).map(|_| OnceLock::new()).collect(),
             nights: AtomicUsize::new(0),
-            nights_max,
+            nights_max: AtomicUsize::new(nights_max),
             aside: Aside::default(),
         }
     }
@@ -160,7 +160,13 @@ impl Overlays {
     /// Whether there is room for `nights` more entries.
     #[must_use]
     pub(crate) fn has_room_for(&self, nights: usize) -> bool {
-        self.nights_count() + nights <= self.nights_max
+        // Relaxed: only the writer uses it.
+        self.nights_count() + nights <= self.nights_max.load(Ordering::Relaxed)
+    }
+
+    pub(crate) fn set_nights_max(&self, nights: usize) {
+        // Relaxed: as above.
+        self.nights_max.store(nights, Ordering::Relaxed);
     }
 
     /// Writes entries, sorted by night; an empty one removes the night's entry. Writer only.

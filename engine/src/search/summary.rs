@@ -23,7 +23,7 @@ use crate::civil::Night;
 use crate::few::Few;
 use crate::ids::{HotelIx, RatePlanIx, RoomTypeIx};
 use crate::inventory::{Row, Rows, Span};
-use crate::limits::{HOTELS_MAX, PRICE_MAX};
+use crate::limits::{HOTELS_CEILING, PRICE_MAX};
 use crate::money::Amount;
 use crate::state::Shared;
 use crate::sync::{AtomicU64, SCHEDULED, lock};
@@ -152,7 +152,7 @@ impl Summary {
 impl Default for Summaries {
     fn default() -> Self {
         Self {
-            rows: Rows::new(HOTELS_MAX),
+            rows: Rows::new(HOTELS_CEILING),
             changes: AtomicU64::new(0),
             catalogue: AtomicU64::new(0),
         }

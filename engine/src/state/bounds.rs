@@ -1,12 +1,13 @@
 //! Bounds of the tables that only a full deployment fills. The commands decide what happens there.
 //!
-//! **Invariant**: a log is always applied under the bounds of [`crate::limits`]. Smaller bounds are
-//! for tests, which could not reach the real ones.
+//! **Invariant**: a log is always applied under the bounds of [`crate::limits`], as far as it has
+//! not raised them ([`crate::capacity`]). Smaller bounds are for tests,
+//! which could not reach the real ones.
 
 use crate::command::Principal;
 use crate::limits::{
     BOOKINGS_MAX, BOOKINGS_PER_GUEST_MAX, BOOKINGS_PER_ORGANISATION_MAX, COLD_BLOCKS_KEPT,
-    COLD_BLOCKS_MAX, DRAFTS_PER_PARTNER_MAX, HOLDS_MAX, HOLDS_PER_GUEST_MAX,
+    COLD_BLOCKS_MAX, DRAFTS_PER_PARTNER_MAX, GUESTS_MAX, HOLDS_MAX, HOLDS_PER_GUEST_MAX,
     HOLDS_PER_ORGANISATION_MAX, HOTELS_MAX, HOTELS_PER_PARTNER_MAX, KEYS_MAX, KEYS_PER_GUEST_MAX,
     KEYS_PER_ORGANISATION_MAX, OVERLAY_NIGHTS_MAX, OVERLAY_NIGHTS_PER_PARTNER_MAX, RATE_PLANS_MAX,
     RATE_PLANS_PER_PARTNER_MAX, REFERENCES_MAX, REFERENCES_PER_GUEST_MAX,
@@ -31,6 +32,8 @@ pub struct Bounds {
     /// Client references of one guest, and of one partner or admin.
     pub references_of_guest: usize,
     pub references_of_partner: usize,
+    /// Guests with a key, from rules 2 on.
+    pub guests: usize,
     /// ARI sources.
     pub sources: usize,
     /// Hotels, of all partners.
@@ -96,6 +99,7 @@ impl Default for Bounds {
             references: REFERENCES_MAX,
             references_of_guest: REFERENCES_PER_GUEST_MAX,
             references_of_partner: REFERENCES_PER_PARTNER_MAX,
+            guests: GUESTS_MAX,
             sources: SOURCES_MAX,
             hotels: HOTELS_MAX,
             room_types: ROOM_TYPES_MAX,

@@ -30,14 +30,14 @@ use crate::ids::{
     BlockId, BookingId, HoldId, HotelIx, PartnerId, PromoId, RatePlanIx, RoomTypeIx, WaitId,
 };
 use crate::inventory::{OutOfOrder, Rows};
-use crate::limits::{HOTELS_MAX, RATE_PLANS_MAX, ROOM_TYPES_MAX};
+use crate::limits::{HOTELS_CEILING, RATE_PLANS_CEILING, ROOM_TYPES_CEILING};
 use crate::promo::Promo;
 use crate::quote::Taxes;
 use crate::quote::tax;
 use crate::rates::{Overlays, PackedRate};
 use crate::search::{Places, Summaries};
 use crate::storage::{Ids, Marked, Marks, Slots, Table};
-use crate::sync::{AtomicU32, AtomicU64, Mutex};
+use crate::sync::{AtomicU32, AtomicU64, AtomicUsize, Mutex};
 use crate::version::Able;
 use crate::waitlist::Entry;
 
@@ -81,6 +81,7 @@ pub struct Shared {
     pub(crate) rate_plan_ids: Ids,
     pub(crate) directory: Mutex<Directory>,
     pub(crate) lookups: Lookups,
+    pub(crate) references_count: AtomicUsize,
     pub(crate) places: Places,
     pub(crate) summaries: Summaries,
     pub(crate) holds: Table<HoldId, Record>,
@@ -107,7 +108,7 @@ const NO_NIGHT: u32 = u32::MAX;
 
 impl Shared {
     pub(super) fn new(bounds: &Bounds, able: &Able) -> Self {
-        let escrow = Arc::new(Escrow::new(ROOM_TYPES_MAX));
+        let escrow = Arc::new(Escrow::new(ROOM_TYPES_CEILING));
         Self {
             settings: OnceLock::new(),
             versions: Versions::new(able),
@@ -117,28 +118,29 @@ impl Shared {
             next_block_release_ms: AtomicU64::new(u64::MAX),
             first_check_out: AtomicU32::new(NO_NIGHT),
             window: AtomicU64::new(0),
-            cells: Rows::new(ROOM_TYPES_MAX),
-            rates: Rows::new(RATE_PLANS_MAX),
-            overlays: Overlays::new(RATE_PLANS_MAX, bounds.overlay_nights),
+            cells: Rows::new(ROOM_TYPES_CEILING),
+            rates: Rows::new(RATE_PLANS_CEILING),
+            overlays: Overlays::new(RATE_PLANS_CEILING, bounds.overlay_nights),
             out_of_order: Table::default(),
             history: History::default(),
             leases: Leases::of(&escrow),
             escrow,
-            quote_versions: Marks::new(RATE_PLANS_MAX),
-            promised_at: Marks::new(ROOM_TYPES_MAX),
-            earliest_expiries: Marks::new(HOTELS_MAX),
+            quote_versions: Marks::new(RATE_PLANS_CEILING),
+            promised_at: Marks::new(ROOM_TYPES_CEILING),
+            earliest_expiries: Marks::new(HOTELS_CEILING),
             taxes: ArcSwap::default(),
             tax_version: AtomicU32::new(tax::Table::default().version()),
             partners: Table::default(),
             partner_hotels: Live::default(),
-            hotels: Slots::new(HOTELS_MAX),
-            room_types: Slots::new(ROOM_TYPES_MAX),
-            rate_plans: Slots::new(RATE_PLANS_MAX),
+            hotels: Slots::new(HOTELS_CEILING),
+            room_types: Slots::new(ROOM_TYPES_CEILING),
+            rate_plans: Slots::new(RATE_PLANS_CEILING),
             hotel_ids: Ids::default(),
             room_type_ids: Ids::default(),
             rate_plan_ids: Ids::default(),
             directory: Mutex::default(),
             lookups: Lookups::default(),
+            references_count: AtomicUsize::new(0),
             places: Places::default(),
             summaries: Summaries::default(),
             holds: Table::default(),
@@ -377,6 +379,7 @@ impl Shared {
             rate_plan_ids: _,
             directory: _,
             lookups: _,
+            references_count: _,
             places: _,
             summaries: _,
             // Derived from the blocks, which the writer captures or files have.

@@ -6,6 +6,7 @@
 use std::collections::{BTreeMap, HashSet};
 use std::hash::RandomState;
 use std::sync::Arc;
+use std::sync::atomic::Ordering;
 
 use super::Shared;
 use super::agents::AgentHolds;
@@ -209,6 +210,8 @@ impl Writer {
         self.shared.publish(index, self.now_ms, self.expiry.earliest());
         self.shared.publish_block_release(self.block_releases.earliest());
         self.shared.publish_check_out(self.check_outs.first());
+        // Relaxed: a figure for operators.
+        self.shared.references_count.store(self.references.len(), Ordering::Relaxed);
     }
 
     fn answer(&mut self, command: &Command) -> Outcome {

@@ -8,9 +8,10 @@ use std::sync::OnceLock;
 /// Items of one page. One less than a round number: the allocator adds the alignment to the size,
 /// and would round a full page up by a quarter (ADR 0009).
 pub const PAGE: usize = if crate::sync::SCHEDULED { 16 } else { 511 };
-/// Pages of one chapter, and number of chapters.
-const CHAPTER: usize = 512;
-const CHAPTERS: usize = 256;
+/// Pages of one chapter, and number of chapters: enough for
+/// [`crate::limits::REGISTRY_TOTAL_MAX`] items.
+const CHAPTER: usize = if crate::sync::SCHEDULED { 512 } else { 1_024 };
+const CHAPTERS: usize = if crate::sync::SCHEDULED { 256 } else { 1_024 };
 
 type Page<T> = OnceLock<Box<[T; PAGE]>>;
 type Chapter<T> = OnceLock<Box<[Page<T>; CHAPTER]>>;

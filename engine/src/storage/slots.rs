@@ -11,7 +11,7 @@ use super::{Aside, Marked};
 use crate::prefetch::{prefetch, prefetch_lines};
 use crate::sync::AtomicU32;
 
-const SEGMENT: usize = 1_024;
+const SEGMENT: usize = 4_096;
 
 type Segment<T> = OnceLock<Box<[ArcSwapOption<T>]>>;
 

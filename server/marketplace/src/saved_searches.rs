@@ -20,7 +20,7 @@ use holdfast_engine::ids::{SavedSearchId, UserId};
 
 pub use self::unsubscribe::{unsubscribe, unsubscribe_token};
 pub use self::watch::{Pause, Price, Reach, Shelf, Spot, Watch};
-use crate::accounts::limits::{PRICE_WATCHES_MAX, SAVED_SEARCHES_PER_USER_MAX, SAVING_USERS_MAX};
+use crate::accounts::limits::SAVED_SEARCHES_PER_USER_MAX;
 use crate::accounts::sealed::Sealed;
 use crate::registry::{Row, Table, Transaction};
 use crate::{App, Done, Error};
@@ -86,13 +86,13 @@ pub async fn save_search(
         let mut list: List = transaction.get(user.0)?.unwrap_or_default();
         check_room(list.0.len(), SAVED_SEARCHES_PER_USER_MAX)?;
         if list.0.is_empty() {
-            transaction.check_room::<List>(SAVING_USERS_MAX)?;
+            transaction.check_capacity::<List>()?;
         }
         let known = app.cheapest(request)?.as_ref().map(Price::of);
         let reach = Reach::of(app.area_of(None, request.place)?);
         let watch = draft.notify.then(|| reach.shelf().id_for(id));
         if let Some(at) = watch {
-            transaction.check_room::<Watch>(PRICE_WATCHES_MAX)?;
+            transaction.check_capacity::<Watch>()?;
             let nights = (request.stay.check_in, request.stay.check_out);
             transaction.put(at, &Watch { user, reach, nights, known });
         }

@@ -52,6 +52,7 @@ impl Jobs {
         runner.spawn(Job::graceful("audit", state.audit.clone().run(runner.stopping())));
         runner.spawn(Job::on_every_node("copies", self.copies.wait(state.clone())));
         runner.spawn(self.workers.lapsed.job(app.clone()));
+        runner.spawn(app.capacities_job(config.capacities.clone()));
         runner.spawn(app.agent_quota_job(config.limits.agent_room_nights));
         let services = state.clone();
         let upkeep = async move { services.accounts.keep_up().await };

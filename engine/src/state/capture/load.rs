@@ -258,6 +258,7 @@ impl Loading {
             }),
             Part::Registry => from.put(|(key, record)| {
                 shared.registry.write([(key, Some(record))]);
+                writer.adopt_capacity(key);
                 true
             }),
             Part::Cold => from.put(|record: cooling::Record| writer.load_cold(record)),

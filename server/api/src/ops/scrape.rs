@@ -11,6 +11,7 @@ use axum::extract::State;
 use axum::response::{IntoResponse, Response};
 use holdfast_engine::civil::LogTimeMs;
 use holdfast_http::state::AppState;
+use holdfast_marketplace::capacity::CAPACITIES;
 use holdfast_telemetry::recorder::{self, Shown};
 use http::header;
 
@@ -31,6 +32,7 @@ pub(super) async fn render(
 ) -> Response {
     show_status(&state);
     show_snapshot(&state);
+    show_capacities(&state);
     show_backup(&state, &ops);
     show_feed(&state, &labels.readers);
     // Leave out slow data from other nodes: metrics matter most when nodes are slow.
@@ -50,6 +52,14 @@ fn show_status(state: &AppState) {
     metrics::gauge!("holdfast_guard_lag_longest_seconds").set(status.guard.longest.as_secs_f64());
     let impossible = metrics::counter!("holdfast_invariant_refusals_total");
     impossible.absolute(status.invariant_refusals);
+}
+
+fn show_capacities(state: &AppState) {
+    for (name, capacity, _) in CAPACITIES {
+        metrics::gauge!("holdfast_capacity", "of" => name).set(state.app.capacity(capacity) as f64);
+        metrics::gauge!("holdfast_capacity_used", "of" => name)
+            .set(state.reader().used(capacity) as f64);
+    }
 }
 
 /// Index, size and age of the newest snapshot; no metrics if there is none.

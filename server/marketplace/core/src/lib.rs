@@ -7,6 +7,7 @@ pub mod app;
 pub mod audit;
 mod batch;
 pub mod bookings;
+pub mod capacity;
 pub mod catalogue;
 pub mod clock;
 mod cold;

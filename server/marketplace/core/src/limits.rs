@@ -153,3 +153,21 @@ pub const SEARCH_HOTELS_ANONYMOUS: usize = 8_192;
 
 /// Hotels of an area above which its searches yield to other work.
 pub const SEARCH_HOTELS_LARGE: usize = 4_096;
+
+/// Receipts and credit notes of all hotels that are kept. At the limit, no new receipt is issued.
+pub const RECEIPTS_MAX: usize = 16_000_000;
+
+/// Photos with files in the deployment, deleted ones included.
+pub const PHOTOS_MAX: usize = 8_000_000;
+
+/// Webhooks of all organisations.
+pub const WEBHOOKS_MAX: usize = 65_536;
+
+/// Users with saved searches.
+pub const SAVING_USERS_MAX: usize = 1_000_000;
+
+/// Saved searches of all users whose price is watched.
+pub const PRICE_WATCHES_MAX: usize = 1_000_000;
+
+/// How often the leader compares the configured capacities with those in the log.
+pub const CAPACITIES_LOOK_EVERY: Duration = Duration::from_secs(1);

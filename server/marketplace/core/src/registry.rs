@@ -84,6 +84,7 @@ pub enum Table {
     ReturnedHotels = 103,
     Assignments = 104,
     SecondFactors = 105,
+    Capacities = 106,
 }
 
 /// A record of one table.
@@ -169,6 +170,11 @@ impl Transaction<'_> {
         let reader = self.app.reader();
         let has_room = reader.registry().count(R::TABLE as u8) < most;
         has_room.then_some(()).ok_or_else(|| Error::judged(Code::CapacityReached.into(), reader))
+    }
+
+    /// The same for a table that has a capacity.
+    pub fn check_capacity<R: Row>(&self) -> Result<(), Error> {
+        self.check_room::<R>(self.app.capacity_of(R::TABLE))
     }
 
     /// Sets what [`Applied::answer`] returns. It is stored in the log: no secrets, no personal data.

@@ -18,10 +18,6 @@ pub const SESSIONS_PER_USER_MAX: usize = 32;
 
 /// Saved searches of one user.
 pub const SAVED_SEARCHES_PER_USER_MAX: usize = 20;
-/// Users with saved searches.
-pub const SAVING_USERS_MAX: usize = 1_000_000;
-/// Saved searches of all users whose price is watched.
-pub const PRICE_WATCHES_MAX: usize = 1_000_000;
 
 /// Passwords that are hashed at once, each with 19 MiB; at most one per processor.
 pub const HASHES_AT_ONCE_MAX: usize = 8;

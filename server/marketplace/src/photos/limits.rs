@@ -17,8 +17,6 @@ pub const UPLOAD_REPEAT_MS_MAX: u64 = 2 * 60 * 60 * 1_000;
 /// How often the leader looks for photos in the object store, while an upload is open.
 pub const UPLOADS_LOOK_EVERY: Duration = Duration::from_secs(1);
 
-/// Photos with files in the deployment, deleted ones included.
-pub const PHOTOS_MAX: usize = 2_000_000;
 /// How long a refused or expired photo is listed, in milliseconds; less if the hotel needs the room.
 pub const FAILED_MS_KEPT: u64 = 24 * 60 * 60 * 1_000;
 /// How long the files of a deleted photo are kept, in milliseconds.

@@ -21,7 +21,7 @@ use crate::Error;
 use crate::photos::Media;
 use crate::photos::album::{State, Stored};
 use crate::photos::files::{self, Digest, Set};
-use crate::photos::limits::{PHOTO_RECEIVE_TIMEOUT, PHOTOS_MAX};
+use crate::photos::limits::PHOTO_RECEIVE_TIMEOUT;
 use crate::registry::{Table, Transaction};
 
 /// A whole file, as it was sent.
@@ -54,7 +54,9 @@ impl Media {
         pieces: impl Stream<Item = Result<Bytes, E>> + Send,
         most: u64,
     ) -> Result<Option<Received>, Error> {
-        if self.app.reader().registry().count(Table::PhotoFiles as u8) >= PHOTOS_MAX {
+        if self.app.reader().registry().count(Table::PhotoFiles as u8)
+            >= self.app.capacity_of(Table::PhotoFiles)
+        {
             return Err(PhotoError::Upload(ImportError::Full).into());
         }
         files::check_space(self.app.node()).map_err(on_disk)?;

@@ -15,9 +15,7 @@ use holdfast_engine::money::Currency;
 use crate::bookings::Visible;
 use crate::idempotency::Begun;
 use crate::receipts::issued::{Document, Issued, next_id, note};
-use crate::receipts::limits::{
-    RECEIPT_MS_KEPT, RECEIPTS_MAX, RECEIPTS_PER_BOOKING_MAX, VOID_CREDIT_NOTES_MAX,
-};
+use crate::receipts::limits::{RECEIPT_MS_KEPT, RECEIPTS_PER_BOOKING_MAX, VOID_CREDIT_NOTES_MAX};
 use crate::receipts::share::{self, Share};
 use crate::receipts::stored::{Baht, Head, Parts, Receipt, Supplement, Voided, hotel_of};
 use crate::receipts::{Receipts, seller};
@@ -97,7 +95,7 @@ impl Receipts<'_> {
         let has_room = issued.correcting(None).len() < RECEIPTS_PER_BOOKING_MAX;
         let id = next_id(transaction, hotel)?.filter(|_| is_in_time && has_room);
         let id = id.ok_or(ReceiptError::Limit)?;
-        transaction.check_room::<Receipt>(RECEIPTS_MAX)?;
+        transaction.check_capacity::<Receipt>()?;
 
         let buyer = self.buyer(booking, buyer, &replaced)?;
         let terms = &booking.terms;

@@ -2,8 +2,6 @@
 
 use std::time::Duration;
 
-/// Receipts and credit notes of all hotels that are kept. At the limit, no new receipt is issued.
-pub const RECEIPTS_MAX: usize = 4_000_000;
 /// Receipts of one booking, voided ones included.
 pub const RECEIPTS_PER_BOOKING_MAX: usize = 16;
 /// Void credit notes of one booking. At the limit, no further one can be voided alone.

@@ -5,9 +5,6 @@ use std::time::Duration;
 /// Webhooks of one organisation.
 pub const WEBHOOKS_PER_PARTNER_MAX: usize = 32;
 
-/// Webhooks of all organisations.
-pub const WEBHOOKS_MAX: usize = 65_536;
-
 /// Tests and redeliveries of one webhook that wait.
 pub const WEBHOOK_REQUESTS_MAX: usize = 16;
 

@@ -27,8 +27,7 @@ use crate::catalogue::check_version;
 use crate::outbound::Breaker;
 use crate::registry::Transaction;
 use crate::webhooks::limits::{
-    SECRET_OVERLAP_MS, SECRET_REPLAY_MS, WEBHOOK_REQUESTS_MAX, WEBHOOKS_MAX,
-    WEBHOOKS_PER_PARTNER_MAX,
+    SECRET_OVERLAP_MS, SECRET_REPLAY_MS, WEBHOOK_REQUESTS_MAX, WEBHOOKS_PER_PARTNER_MAX,
 };
 use crate::{Done, Error, random};
 
@@ -57,7 +56,7 @@ impl Webhooks {
         let applied = acting.transact(Some(key), |transaction| {
             let mut listed = transaction.get::<Listed>(partner.0)?.unwrap_or_default();
             check_room(listed.0.len(), WEBHOOKS_PER_PARTNER_MAX)?;
-            transaction.check_room::<Endpoint>(WEBHOOKS_MAX)?;
+            transaction.check_capacity::<Endpoint>()?;
             listed.0.push(id);
             listed.0.sort_unstable();
             transaction.put(partner.0, &listed);

@@ -9,7 +9,7 @@ use holdfast_engine::command::{Along, AwaitTransfer, Pay};
 use holdfast_engine::ids::{BookingId, HoldId};
 
 use super::{Purchase, unknown_if_temporary};
-use crate::limits::{CHECKOUT_MS_KEPT, CHECKOUT_WINDOW_S, CHECKOUTS_MAX};
+use crate::limits::{CHECKOUT_MS_KEPT, CHECKOUT_WINDOW_S};
 use crate::payments::checkout::Checkout;
 
 impl Purchase<'_> {
@@ -38,7 +38,7 @@ impl Purchase<'_> {
         let recorded = app.transact(|transaction| {
             transaction.by_caller(self.by.principal)?;
             if transaction.get::<Checkout>(intent)?.is_none() {
-                transaction.check_room::<Checkout>(CHECKOUTS_MAX)?;
+                transaction.check_capacity::<Checkout>()?;
                 transaction.put(intent, &checkout);
                 transaction.along(Along::Pay(Pay::Await(wait.clone()).into()));
             }

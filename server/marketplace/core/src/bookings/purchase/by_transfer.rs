@@ -18,7 +18,7 @@ use holdfast_engine::{Code as Refusal, Principal};
 
 use super::Purchase;
 use crate::app::Applied;
-use crate::limits::{CODES_PER_GUEST_MAX, CODES_PER_ORGANISATION_MAX, TRANSFERS_MAX};
+use crate::limits::{CODES_PER_GUEST_MAX, CODES_PER_ORGANISATION_MAX};
 use crate::payments::by_hand::Open;
 use crate::payments::promptpay::{Code, PromptPay};
 use crate::payments::transfer::{CodeCount, Transfer};
@@ -105,7 +105,7 @@ impl Purchase<'_> {
         };
         let awaited = app.attempt(Some(self.idempotency), |transaction| {
             transaction.by_caller(self.by.principal)?;
-            transaction.check_room::<Transfer>(TRANSFERS_MAX)?;
+            transaction.check_capacity::<Transfer>()?;
             let count = self.one_more(transaction.get(self.asker())?)?;
             transaction.put(self.asker(), &count);
             let taken = transaction.get::<Transfer>(Transfer::id(&reference))?;

@@ -12,6 +12,7 @@
 mod index;
 mod open;
 mod read;
+mod spared;
 mod writer;
 
 use std::collections::BTreeMap;
@@ -101,6 +102,7 @@ struct Shared {
     files: &'static dyn Files,
     dir: PathBuf,
     index: Mutex<Index>,
+    spared: Mutex<spared::Spared>,
     /// The newest change that can be read.
     newest: watch::Sender<Position>,
 }

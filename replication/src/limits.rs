@@ -274,6 +274,11 @@ pub const FEED_GATHER: Duration = Duration::from_millis(2);
 pub const FEED_KEPT_MS: u64 = 7 * 24 * 3_600 * 1_000;
 /// The size of the change feed above which the oldest changes are deleted, in bytes.
 pub const FEED_BYTES_DEFAULT: u64 = 4_096 * 1024 * 1024;
+/// Partners' events that the size limit would delete early take up to this fraction of it in
+/// addition: one in this many.
+pub const FEED_SPARED_SHARE: u64 = 2;
+/// The same for those of one partner.
+pub const FEED_SPARED_SHARE_OF_PARTNER: u64 = 8;
 /// How long a reader waits until the change feed has the entries that are applied.
 pub const FEED_FLUSH_WAIT_MAX: Duration = Duration::from_secs(10);
 /// The least size limit of a change feed, in bytes.

@@ -17,7 +17,7 @@ use crate::limits::{FEED_BLOCKS_RECENT, FEED_BLOCKS_SEARCHED_MAX, FEED_KEPT_MS};
 pub(super) const BLOCKS_PER_FILE: u64 = if cfg!(holdfast_sim) { 4 } else { 256 };
 
 /// How long changes are kept at least, in milliseconds of log time.
-const KEPT_MS: u64 = if cfg!(holdfast_sim) { 2_000 } else { FEED_KEPT_MS };
+pub(super) const KEPT_MS: u64 = if cfg!(holdfast_sim) { 2_000 } else { FEED_KEPT_MS };
 
 /// Where a block is stored.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -34,6 +34,8 @@ pub(super) struct Stored {
     pub place: Place,
     /// Its bytes, while it is one of the newest.
     pub recent: Option<Bytes>,
+    /// Whether its file is one of [`super::spared`].
+    pub is_spared: bool,
 }
 
 impl Stored {
@@ -95,20 +97,12 @@ impl Index {
     /// Finds the next changes after a position that may be wanted.
     pub fn find(&self, after: Option<Position>, wanted: &Wanted) -> Result<Found, FeedError> {
         let oldest = self.begin();
-        let mut after = after.unwrap_or(oldest);
+        let after = after.unwrap_or(oldest);
         if after < oldest {
             return Err(FeedError::Gone { oldest });
         }
-        let first = self.blocks.partition_point(|block| block.head.last <= after);
-        for (searched, block) in self.blocks.range(first..).enumerate() {
-            if wanted.may_be_in(&block.head) {
-                return Ok(Found::Block(Box::new(block.clone()), after));
-            }
-            after = block.head.last;
-            if searched >= FEED_BLOCKS_SEARCHED_MAX {
-                let changes = Bytes::new();
-                return Ok(Found::Changes { changes, next_after: after, is_newest: false });
-            }
+        if let Some(found) = find_among(&self.blocks, after, wanted) {
+            return Ok(found);
         }
         let (head, mut changes) = (self.open.head(), Bytes::new());
         if head.last > after && wanted.may_be_in(head) {
@@ -185,28 +179,26 @@ impl Index {
         };
     }
 
-    /// Deletes the oldest blocks: while there are more than `bytes_max` bytes, and those that are
-    /// old enough and confirmed by every reader. Deletes whole files, and never the newest.
-    pub fn purge(&mut self, bytes_max: u64) {
-        let (end, now_ms) = match self.blocks.back() {
-            Some(newest) if !self.is_pinned => (newest.head.next().before, newest.head.last_ms),
-            _ => return,
-        };
-        while let Some(first) = self.blocks.front() {
-            let next_file = (first.head.number / BLOCKS_PER_FILE + 1) * BLOCKS_PER_FILE;
-            let count = usize::try_from(next_file - first.head.number).unwrap_or(usize::MAX);
-            let last = count.checked_sub(1).and_then(|last| self.blocks.get(last));
-            let Some(last) = last.filter(|_| self.blocks.len() > count) else { return };
-            let is_too_much = end.saturating_sub(first.head.before) > bytes_max;
-            let is_old = last.head.last_ms.saturating_add(KEPT_MS) < now_ms;
-            let is_confirmed = self.readers.values().all(|upto| *upto >= last.head.last);
-            let is_done_with = is_old && is_confirmed;
-            if !(is_too_much || is_done_with) {
-                return;
-            }
-            let deleted = self.blocks.drain(..count).map(|block| u64::from(block.head.changes));
-            self.changes -= deleted.sum::<u64>();
-        }
+    /// The number of oldest blocks to delete next, and whether that is before their time: while there
+    /// are more than `bytes_max` bytes, and those that are old enough and confirmed by every reader.
+    /// It is a whole file, and never the newest.
+    pub fn due(&self, bytes_max: u64) -> Option<(usize, bool)> {
+        let newest = &self.blocks.back().filter(|_| !self.is_pinned)?.head;
+        let first = &self.blocks.front()?.head;
+        let count = usize::try_from(BLOCKS_PER_FILE - first.number % BLOCKS_PER_FILE).ok()?;
+        let last = &self.blocks.get(count - 1).filter(|_| self.blocks.len() > count)?.head;
+        let is_too_much = newest.next().before.saturating_sub(first.before) > bytes_max;
+        let is_old = last.last_ms.saturating_add(KEPT_MS) < newest.last_ms;
+        let is_confirmed = self.readers.values().all(|upto| *upto >= last.last);
+        (is_too_much || (is_old && is_confirmed)).then_some((count, !is_old))
+    }
+
+    /// Deletes the blocks that are [due](Self::due). Returns whether there were any.
+    pub fn purge_file(&mut self, bytes_max: u64) -> bool {
+        let Some((count, _)) = self.due(bytes_max) else { return false };
+        let deleted = self.blocks.drain(..count).map(|block| u64::from(block.head.changes));
+        self.changes -= deleted.sum::<u64>();
+        true
     }
 
     pub fn status(&self) -> FeedStatus {
@@ -225,6 +217,29 @@ impl Index {
             readers: self.readers.iter().map(reader).collect(),
         }
     }
+}
+
+/// Where a reader continues in these blocks; `None` if it continues after them.
+pub(super) fn find_among(
+    blocks: &VecDeque<Stored>,
+    mut after: Position,
+    wanted: &Wanted,
+) -> Option<Found> {
+    let first = blocks.partition_point(|block| block.head.last <= after);
+    for (searched, block) in blocks.range(first..).enumerate() {
+        if wanted.may_be_in(&block.head) {
+            return Some(Found::Block(Box::new(block.clone()), after));
+        }
+        after = block.head.last;
+        if searched >= FEED_BLOCKS_SEARCHED_MAX {
+            return Some(Found::Changes {
+                changes: Bytes::new(),
+                next_after: after,
+                is_newest: false,
+            });
+        }
+    }
+    None
 }
 
 #[cfg(test)]
@@ -261,7 +276,12 @@ mod tests {
             let raw = frames(&bytes).next().expect("one").expect("whole");
             assert!(index.open.put(&raw));
             let (head, _) = index.open.seal();
-            index.add(Stored { head, place: Place { file: 0, offset: 0 }, recent: None });
+            index.add(Stored {
+                head,
+                place: Place { file: 0, offset: 0 },
+                recent: None,
+                is_spared: false,
+            });
         }
         index
     }
@@ -272,17 +292,17 @@ mod tests {
         let mut index = index(3 * BLOCKS_PER_FILE + 1);
         index.confirm("slow", Some(at(BLOCKS_PER_FILE - 1)));
         index.confirm("quick", Some(at(3 * BLOCKS_PER_FILE)));
-        index.purge(u64::MAX);
+        while index.purge_file(u64::MAX) {}
         assert_eq!(
             index.begin(),
             Position::START,
             "the slow reader needs a change of the first file"
         );
         index.confirm("slow", Some(at(BLOCKS_PER_FILE)));
-        index.purge(u64::MAX);
+        while index.purge_file(u64::MAX) {}
         assert_eq!(index.begin(), at(BLOCKS_PER_FILE), "the second file is needed");
         index.confirm("slow", None);
-        index.purge(u64::MAX);
+        while index.purge_file(u64::MAX) {}
         assert_eq!(
             index.begin(),
             at(2 * BLOCKS_PER_FILE),
@@ -298,11 +318,11 @@ mod tests {
         let mut index = index(4 * BLOCKS_PER_FILE + 1);
         index.confirm("dead", Some(Position::START));
         let block = index.blocks[0].head.bytes();
-        index.purge(4 * BLOCKS_PER_FILE * block + block);
+        while index.purge_file(4 * BLOCKS_PER_FILE * block + block) {}
         assert_eq!(index.begin(), Position::START, "at the bound");
-        index.purge(4 * BLOCKS_PER_FILE * block + block - 1);
+        while index.purge_file(4 * BLOCKS_PER_FILE * block + block - 1) {}
         assert_eq!(index.begin(), at(BLOCKS_PER_FILE), "one byte past it");
-        index.purge(0);
+        while index.purge_file(0) {}
         assert_eq!(index.begin(), at(4 * BLOCKS_PER_FILE), "never the newest file");
     }
 
@@ -310,10 +330,10 @@ mod tests {
     fn nothing_is_deleted_while_a_snapshot_reads_the_blocks() {
         let mut index = index(2 * BLOCKS_PER_FILE + 1);
         assert_eq!(index.pin(Some(at(5)), u64::MAX), 5, "the block after the fifth change");
-        index.purge(0);
+        while index.purge_file(0) {}
         assert_eq!(index.begin(), Position::START);
         index.unpin();
-        index.purge(0);
+        while index.purge_file(0) {}
         assert_eq!(index.begin(), at(2 * BLOCKS_PER_FILE));
     }
 }

@@ -17,13 +17,14 @@ use holdfast_snapshot::limits::FEED_BLOCK_BYTES;
 use holdfast_snapshot::{Input, SyncedFile};
 
 use super::index::{Index, Place, Stored};
+use super::spared::Spared;
 use super::writer::Recorder;
 use super::{FeedOptions, Shared, Source};
 use crate::bug::Bug;
 use crate::runtime::{FILES, watch};
 
 const EXTENSION: &str = "hffeed";
-const BLOCK_BYTES: usize = if cfg!(holdfast_sim) { 1_024 } else { FEED_BLOCK_BYTES };
+pub(super) const BLOCK_BYTES: usize = if cfg!(holdfast_sim) { 1_024 } else { FEED_BLOCK_BYTES };
 
 pub(super) fn path_of(dir: &Path, file: u64) -> PathBuf {
     dir.join(format!("{file:020}.{EXTENSION}"))
@@ -55,8 +56,9 @@ pub(super) fn open(options: FeedOptions, reader: Reader) -> io::Result<Recorder>
     let unsynced: BTreeSet<u64> = unsynced.map(|block| block.place.file).collect();
     let open = Open::begin(blocks.back().map_or(start, |last| last.head.next()), BLOCK_BYTES);
     let newest = watch::Sender::new(open.head().last);
-    let index = Index::new(blocks, open, readers).into();
-    let shared = Arc::new(Shared { files: FILES, dir, index, newest });
+    let index = Index::new(blocks, open, readers);
+    let spared = Spared::open(&dir, index.begin()..=index.end())?.into();
+    let shared = Arc::new(Shared { files: FILES, dir, index: index.into(), spared, newest });
     let recorder = Recorder::new(shared, reader, bytes_max.unwrap_or(0), on_failure);
     let mut recorder = recorder.after_files(files, unsynced);
     match source {
@@ -111,14 +113,14 @@ fn scan(dir: &Path, through: Option<u64>) -> io::Result<(Vec<Stored>, BTreeMap<u
         while let Some(head) = next_block(&mut *input, offset, *length, through)? {
             let place = Place { file, offset };
             offset += head.bytes();
-            blocks.push(Stored { head, place, recent: None });
+            blocks.push(Stored { head, place, recent: None, is_spared: false });
         }
     }
     Ok((blocks, lengths))
 }
 
 /// The head of the block at an offset; `None` if there is no whole block.
-fn next_block(
+pub(super) fn next_block(
     input: &mut dyn Input,
     offset: u64,
     length: u64,

@@ -65,7 +65,7 @@ impl Shared {
     ) -> Result<FeedBatch, FeedError> {
         let wanted = *wanted;
         loop {
-            let found = self.index.lock().find(after, &wanted)?;
+            let found = self.find(after, &wanted)?;
             let (block, after) = match found {
                 Found::Changes { changes, next_after, is_newest } => {
                     return Ok(FeedBatch { changes, wanted, next_after, is_newest });
@@ -80,13 +80,20 @@ impl Shared {
         }
     }
 
-    /// The same if no file has to be read.
+    fn find(&self, after: Option<Position>, wanted: &Wanted) -> Result<Found, FeedError> {
+        let index = self.index.lock();
+        let begin = index.begin();
+        let spared = (after < Some(begin)).then(|| self.spared.lock().find(after, wanted, begin));
+        spared.flatten().unwrap_or_else(|| index.find(after, wanted))
+    }
+
+    /// Like [`Self::read`], if no file has to be read.
     fn read_in_memory(
         &self,
         after: Option<Position>,
         wanted: &Wanted,
     ) -> Option<Result<FeedBatch, FeedError>> {
-        let is_in_memory = match self.index.lock().find(after, wanted) {
+        let is_in_memory = match self.find(after, wanted) {
             Ok(Found::Block(block, _)) => block.recent.is_some(),
             _ => true,
         };
@@ -94,15 +101,25 @@ impl Shared {
     }
 
     /// The checked changes of a block; `None` if it was deleted.
-    fn changes_of(&self, block: &Stored) -> Result<Option<Bytes>, FeedError> {
+    pub(super) fn changes_of(&self, block: &Stored) -> Result<Option<Bytes>, FeedError> {
         if let Some(changes) = block.changes() {
             return Ok(Some(changes));
         }
         let failed = |error: io::Error| FeedError::Io(error.to_string());
         let after = block.head.after;
-        let mut file = match self.files.open(&self.path_of(block.place.file)) {
+        let number = block.place.file;
+        let path = if block.is_spared {
+            super::spared::path_of(&self.dir, number)
+        } else {
+            self.path_of(number)
+        };
+        let mut file = match self.files.open(&path) {
             Err(error) if error.kind() == io::ErrorKind::NotFound => {
-                let is_kept = self.index.lock().block(block.head.number).is_ok();
+                let is_kept = if block.is_spared {
+                    self.spared.lock().has(block)
+                } else {
+                    self.index.lock().block(block.head.number).is_ok()
+                };
                 return if is_kept { Err(FeedError::Damaged { after }) } else { Ok(None) };
             }
             file => file.map_err(failed)?,

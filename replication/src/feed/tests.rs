@@ -27,8 +27,8 @@ struct House {
     dir: TempDir,
 }
 
-fn open(dir: &TempDir, reader: &Reader) -> Feed {
-    let options = FeedOptions {
+fn options(dir: &TempDir) -> FeedOptions {
+    FeedOptions {
         dir: dir.path().into(),
         group: GroupId(0),
         source: None,
@@ -36,8 +36,11 @@ fn open(dir: &TempDir, reader: &Reader) -> Feed {
         bytes_max: Some(u64::MAX),
         on_failure: abort_process(),
         readers: BTreeMap::new(),
-    };
-    Feed::open(options, reader.clone()).expect("opened")
+    }
+}
+
+fn open(dir: &TempDir, reader: &Reader) -> Feed {
+    Feed::open(options(dir), reader.clone()).expect("opened")
 }
 
 impl House {
@@ -225,4 +228,69 @@ fn a_damaged_block_is_reported_and_the_others_can_be_read() {
     let second = house.feed.shared.index.lock().blocks()[1].head.after;
     let read = house.feed.shared.read(Some(second), &Wanted::default()).expect("whole");
     assert!(read.iter().next().is_some());
+}
+
+#[test]
+fn one_partners_flood_deletes_only_its_own_changes_until_the_others_are_old() {
+    const FLOOD: u128 = 1;
+    const OTHER: u128 = 2;
+    let mut house = House::new();
+    house.add_partners(10, 1);
+    house.feed.sync().expect("written");
+    let (_, bytes) = house.read(Position::START).pop().expect("a change");
+    let model = holdfast_snapshot::feed::frames(&bytes).next().expect("one").expect("whole");
+    let model = model.change().expect("known");
+    let dir = tempfile::tempdir().expect("a directory");
+    let position = |index| Position { index, ordinal: 0 };
+    let put = |recorder: &mut writer::Recorder, index: u64, at_ms| {
+        let partner = Some(PartnerId(if index.is_multiple_of(100) { OTHER } else { FLOOD }));
+        let mut bytes = Vec::new();
+        Change { position: position(index), partner, at_ms, ..model.clone() }.write(&mut bytes);
+        recorder.put(&bytes);
+    };
+    let read = |recorder: &writer::Recorder, partner: Option<u128>, mut after| {
+        let wanted = Wanted { partner: partner.map(PartnerId), hotel: None };
+        let mut found = Vec::new();
+        loop {
+            let batch = recorder.shared().read(after, &wanted)?;
+            found.extend(batch.iter().map(|change| change.expect("whole").position.index));
+            after = Some(batch.next_after);
+            if batch.is_newest {
+                return Ok(found);
+            }
+        }
+    };
+    let options = FeedOptions { bytes_max: Some(20 << 20), ..options(&dir) };
+    let mut recorder = open::open(options, house.reader.clone()).expect("opened");
+    (1..=40_000).for_each(|index| put(&mut recorder, index, model.at_ms));
+    let oldest = recorder.shared().index.lock().begin();
+    assert!(oldest.index > 25_000, "two files are deleted: {oldest}");
+    let all = Vec::from_iter((100..=40_000).step_by(100));
+    let reopen = |recorder: &writer::Recorder| {
+        let shared = recorder.shared();
+        *shared.spared.lock() =
+            spared::Spared::open(&shared.dir, oldest..=position(40_000)).expect("opened");
+    };
+    for _ in 0..2 {
+        assert_eq!(read(&recorder, Some(OTHER), None).as_ref(), Ok(&all));
+        assert_eq!(read(&recorder, Some(OTHER), Some(position(300))), Ok(all[3..].to_vec()));
+        for partner in [Some(FLOOD), None] {
+            assert_eq!(
+                read(&recorder, partner, Some(position(300))),
+                Err(FeedError::Gone { oldest })
+            );
+        }
+        reopen(&recorder);
+    }
+
+    // A file that was cut short is a gap, which the reader is told of.
+    let first = fs::File::options().write(true).open(spared::path_of(&recorder.shared().dir, 0));
+    first.expect("there").set_len(70_000).expect("cut");
+    reopen(&recorder);
+    let cut = read(&recorder, Some(OTHER), Some(position(300)));
+    assert!(matches!(cut, Err(FeedError::Gone { oldest: own }) if own < oldest), "{cut:?}");
+
+    let later = model.at_ms + (crate::limits::FEED_KEPT_MS + 1);
+    (40_001..40_200).for_each(|index| put(&mut recorder, index, later));
+    assert_eq!(fs::read_dir(dir.path().join("feed/0.spared")).expect("there").count(), 0);
 }

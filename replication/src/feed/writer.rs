@@ -132,7 +132,7 @@ impl Recorder {
                     let (head, bytes) = index.open.seal();
                     let (place, bytes) = (self.place(&head), Bytes::from(bytes));
                     full.push((place, bytes.clone()));
-                    index.add(Stored { head, place, recent: Some(bytes) });
+                    index.add(Stored { head, place, recent: Some(bytes), is_spared: false });
                 }
             }
             index.end()
@@ -175,11 +175,26 @@ impl Recorder {
 
     /// Deletes old blocks, and the files that contain nothing else.
     fn purge(&mut self) {
-        let first = {
-            let mut index = self.shared.index.lock();
-            index.purge(self.bytes_max);
-            index.blocks().front().map_or(u64::MAX, |first| first.head.number)
-        };
+        let mut index = self.shared.index.lock();
+        while let Some((count, is_early)) = index.due(self.bytes_max) {
+            if is_early {
+                let blocks: Vec<_> = index.blocks().range(..count).cloned().collect();
+                drop(index);
+                if let Err(error) = self.shared.spare(&blocks, self.bytes_max) {
+                    tracing::warn!(
+                        %error,
+                        "the change feed is full, and partners' events could not be set aside: \
+                         partners who are behind get a gap. Guests are not affected. Check the disk"
+                    );
+                }
+                index = self.shared.index.lock();
+            }
+            index.purge_file(self.bytes_max);
+        }
+        let first = index.blocks().front().map_or(u64::MAX, |first| first.head.number);
+        let now_ms = index.blocks().back().map_or(0, |newest| newest.head.last_ms);
+        drop(index);
+        self.shared.spared.lock().purge(&self.shared.dir, now_ms, self.bytes_max);
         while self.files.get(1).is_some_and(|next| *next <= first) {
             let Some(file) = self.files.pop_front() else { return };
             self.unsynced.remove(&file);

@@ -44,6 +44,8 @@ pub struct Builds {
     pub beside: Option<PathBuf>,
     /// An optimised build of the last release.
     pub released: Option<PathBuf>,
+    /// Where `scale` keeps what they have stored.
+    pub kept_data: Option<PathBuf>,
 }
 
 /// The size of a benchmark.

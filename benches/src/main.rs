@@ -50,6 +50,8 @@ usage: bench [OPTION...] [NAME...]
   targets   the table of targets, beside a bare handler, Redis, Valkey and PostgreSQL; or one of its groups:
             targets-single, targets-batches, targets-bookings, targets-availability, targets-flash
   lasting   the peak of single holds for 70 minutes, which fails on a miss; only where it is named
+  scale     memory, requests, snapshots and starts up to 200,000 hotels and 10 million bookings, and reads with
+            learners; it needs 20 GiB of memory and 45 GB of disk, so only where it is named
   engine    holds a second in memory, on one core and on two
   parts     the engine part by part: cells alone, growth, retirement, a partner's writes
   admission rooms set aside and refused, on one core and on two
@@ -84,11 +86,12 @@ usage: bench [OPTION...] [NAME...]
   --dir     where logs and databases are put [default: the system's temporary directory];
             must be on the disk to be measured, not in memory
   --plots   a directory for charts of the comparisons (http, targets), as SVG
-  --binary  the `holdfast` that `targets` and `lasting` measure [default: the server in this program]
+  --binary  the `holdfast` that `targets`, `lasting` and `scale` measure [default: the server in this program]
   --beside  a second one, whose figures `targets` prints beside those of the first
   --released
             an optimised build of e0886f9d, for the row that compares with it
-  --minutes how long `lasting` runs [default: 70]";
+  --keep    a directory in which `scale` keeps its data, so that its next run need not load it
+  --minutes how long `lasting` runs [default: 70], and how long `scale` waits for a mirror [default: 3]";
 
 /// Memory first, because it counts resident bytes.
 const FIGURES: &[&str] = &[
@@ -131,6 +134,7 @@ const NODE_FIGURES: &[&str] = if cfg!(feature = "node") {
         "targets-availability",
         "targets-flash",
         "lasting",
+        "scale",
     ]
 } else {
     &[]
@@ -139,8 +143,8 @@ const NODE_FIGURES: &[&str] = if cfg!(feature = "node") {
 /// Benchmarks that run a node in this process.
 const IN_PROCESS: &[&str] = &["durable", "feed", "cluster", "replay"];
 
-/// One needs most of a machine's memory, and the other more than an hour.
-const ONLY_IF_NAMED: [&str; 2] = ["drill", "lasting"];
+/// They need most of a machine's memory, or about an hour.
+const ONLY_IF_NAMED: [&str; 3] = ["drill", "lasting", "scale"];
 
 /// Memory that the benchmarks of nodes reserve.
 #[cfg(feature = "node")]
@@ -151,7 +155,7 @@ struct Asked {
     scale: Scale,
     dir: PathBuf,
     builds: Builds,
-    minutes: u32,
+    minutes: Option<u32>,
 }
 
 fn main() -> ExitCode {
@@ -205,12 +209,16 @@ fn parse(arguments: impl Iterator<Item = String>) -> Result<Asked, String> {
         scale: Scale { quick: false },
         dir: std::env::temp_dir(),
         builds: Builds::default(),
-        minutes: 70,
+        minutes: None,
     };
     let mut arguments = arguments;
     while let Some(argument) = arguments.next() {
         match argument.as_str() {
             "--quick" => asked.scale.quick = true,
+            "--keep" => {
+                asked.builds.kept_data =
+                    Some(arguments.next().ok_or("--keep needs a directory")?.into())
+            }
             #[cfg(feature = "node")]
             "--plots" => {
                 plot::write_into(Path::new(&arguments.next().ok_or("--plots needs a directory")?));
@@ -222,7 +230,7 @@ fn parse(arguments: impl Iterator<Item = String>) -> Result<Asked, String> {
             "--minutes" => {
                 let minutes = arguments.next().and_then(|text| text.parse::<u32>().ok());
                 asked.minutes =
-                    minutes.filter(|it| *it > 0).ok_or("--minutes needs a number above 0")?;
+                    Some(minutes.filter(|it| *it > 0).ok_or("--minutes needs a number above 0")?);
             }
             name => {
                 let is_meant =

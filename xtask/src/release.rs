@@ -59,9 +59,11 @@ pub fn bench(sh: &Shell, arguments: &[String]) -> Result<()> {
     install::packages(sh, &PEERS)?;
     install_redis_and_valkey(sh);
     install::unpacked(sh, "etcd-server", &["etcd"])?;
-    // Memory is kept once it was touched. Otherwise every figure measures the hypervisor.
-    sh.set_var("MIMALLOC_PURGE_DELAY", "-1");
     let has = |option: &str| arguments.iter().any(|argument| argument == option);
+    // Memory is kept once it was touched, or every time measures the hypervisor. `scale` counts it.
+    if !has("scale") {
+        sh.set_var("MIMALLOC_PURGE_DELAY", "-1");
+    }
     // With a binary that is named, no other is built.
     let may_build = !has("--binary");
     let mut arguments_with_builds = arguments.to_vec();
@@ -70,7 +72,7 @@ pub fn bench(sh: &Shell, arguments: &[String]) -> Result<()> {
         arguments_with_builds.extend(["--beside".to_owned(), demo.display().to_string()]);
     }
     if !has("--released")
-        && runs(arguments, "targets-batches")
+        && (runs(arguments, "targets-batches") || has("scale"))
         && (may_build || sh.var_os("HOLDFAST_RELEASED_BUILD").is_some())
     {
         match soak::optimised_released_binary(sh) {

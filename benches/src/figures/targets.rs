@@ -8,6 +8,7 @@ mod catalogue;
 mod flash_sale;
 mod holds;
 mod lasting;
+mod scale;
 mod server;
 mod single;
 
@@ -33,6 +34,8 @@ struct Setup<'a> {
     scale: Scale,
     scratch: &'a Path,
     builds: &'a Builds,
+    /// How long `lasting` runs, and how long `scale` waits for a mirror.
+    minutes: u32,
 }
 
 /// Runs one group, or `lasting` for so many minutes.
@@ -41,7 +44,7 @@ pub fn run(
     scale: Scale,
     scratch: &Path,
     builds: &Builds,
-    minutes: u32,
+    minutes: Option<u32>,
 ) -> anyhow::Result<()> {
     let files = getrlimit(Resource::Nofile).maximum;
     setrlimit(Resource::Nofile, Rlimit { current: files, maximum: files })?;
@@ -49,8 +52,10 @@ pub fn run(
     let first = builds.first.as_ref().map_or_else(|| "the benchmark's own build".to_owned(), shown);
     let beside = builds.beside.as_ref().map(|path| format!("; after the bar: {}", shown(path)));
     aims::heading(format!("targets of {first}{}", beside.unwrap_or_default()));
-    let setup = Setup { scale, scratch, builds };
+    let minutes = minutes.unwrap_or(if name == "scale" { 3 } else { 70 });
+    let setup = Setup { scale, scratch, builds, minutes };
     match name {
+        "scale" => scale::run(&setup),
         "targets-single" => single::run(&setup),
         "targets-batches" => batches::holds(&setup),
         "targets-bookings" => batches::bookings(&setup),

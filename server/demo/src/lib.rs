@@ -36,7 +36,7 @@ use self::texts::Facts;
 
 /// How many hotels a demo may have.
 pub const HOTELS_MIN: usize = 10;
-pub const HOTELS_MAX: usize = 50_000;
+pub const HOTELS_MAX: usize = 200_000;
 pub const HOTELS_DEFAULT: usize = 2_000;
 /// Nights with a price, from today on.
 pub const NIGHTS_DEFAULT: u16 = 365;

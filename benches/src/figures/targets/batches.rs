@@ -129,7 +129,7 @@ fn released(setup: &Setup<'_>) -> anyhow::Result<Option<(Server, Arc<Holds>)>> {
 }
 
 /// One load on one thread. Fails if a call does.
-fn callers(
+pub fn callers(
     client: Client,
     catalogue: &Arc<Catalogue>,
     work: Work,

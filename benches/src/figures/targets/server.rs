@@ -30,7 +30,7 @@ const LOOK: Duration = Duration::from_millis(20);
 const TOKEN_TTL_S: u64 = 86_400;
 
 /// Every limit is active, but far away, and a connection may last for a day.
-const CONFIG: &str = "
+pub const CONFIG: &str = "
 [http.timeouts]
 age_ms = 86400000
 [limits]
@@ -40,7 +40,7 @@ per_address = 1000000
 connections_per_address = 100000
 ";
 /// More limits, which the last release does not know.
-const AGENT_LIMITS: &str = "per_agent = 100000000\nagent_room_nights = 1000000000\n";
+pub const AGENT_LIMITS: &str = "per_agent = 100000000\nagent_room_nights = 1000000000\n";
 
 /// A data directory with guests who have signed in, and the tokens of their sessions.
 pub struct Accounts {

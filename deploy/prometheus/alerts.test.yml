@@ -174,6 +174,12 @@ tests:
       - {series: 'holdfast_applied_index{instance="bad"}', values: '2000000x90'}
       - {series: 'holdfast_snapshot_index{instance="good"}', values: '1x90'}
       - {series: 'holdfast_snapshot_index{instance="bad"}', values: '1x90'}
+      - {series: 'holdfast_snapshot_bytes{instance="good"}', values: '100000000x90'}
+      - {series: 'holdfast_snapshot_bytes{instance="bad"}', values: '100000000x90'}
+      - {series: 'holdfast_snapshot_age_seconds{instance="large"}', values: '20000x90'}
+      - {series: 'holdfast_applied_index{instance="large"}', values: '2000000x90'}
+      - {series: 'holdfast_snapshot_index{instance="large"}', values: '1x90'}
+      - {series: 'holdfast_snapshot_bytes{instance="large"}', values: '10000000000x90'}
     promql_expr_test:
       - expr: count by (instance) (ALERTS{alertname="HoldfastSnapshotOld", alertstate="firing"})
         eval_time: 80m
@@ -315,6 +321,22 @@ tests:
       - expr: count by (instance) (ALERTS{alertname="HoldfastProbeMissing", alertstate="firing"})
         eval_time: 40m
         exp_samples: [{labels: '{}', value: 1}]
+
+  # Each capacity is compared with its own use, and only the leader reports it.
+  - interval: 1m
+    input_series:
+      - {series: 'holdfast_leads{instance="good"}', values: '0x90'}
+      - {series: 'holdfast_leads{instance="bad"}', values: '1x90'}
+      - {series: 'holdfast_capacity{instance="good",of="photos"}', values: '100x90'}
+      - {series: 'holdfast_capacity_used{instance="good",of="photos"}', values: '80x90'}
+      - {series: 'holdfast_capacity{instance="bad",of="photos"}', values: '100x90'}
+      - {series: 'holdfast_capacity_used{instance="bad",of="photos"}', values: '80x90'}
+      - {series: 'holdfast_capacity{instance="bad",of="hotels"}', values: '1000x90'}
+      - {series: 'holdfast_capacity_used{instance="bad",of="hotels"}', values: '799x90'}
+    promql_expr_test:
+      - expr: count by (instance, of) (ALERTS{alertname="HoldfastCapacityFilling", alertstate="firing"})
+        eval_time: 80m
+        exp_samples: [{labels: '{instance="bad",of="photos"}', value: 1}]
 
   # A former leader keeps its last values, and the leader has never written a backup.
   - interval: 1m

@@ -107,6 +107,15 @@ groups:
           guests: Guests cannot book once a majority of the disks is full.
           action: Free space, or enlarge the disk.
 
+      - alert: HoldfastCapacityFilling
+        expr: holdfast_capacity_used / holdfast_capacity >= 0.8 and on (instance) holdfast_leads == 1
+        for: 15m
+        labels: {severity: ticket}
+        annotations:
+          summary: "At least 80 % of `capacity.{{ $labels.of }}` is in use."
+          guests: Guests are not affected yet; at 100 %, requests that add such a record are refused.
+          action: Check that the nodes have the memory, and raise that key on every voter.
+
       - alert: HoldfastClockWrong
         expr: holdfast_clock_alarm == 1
         for: 5m
@@ -159,8 +168,11 @@ groups:
           guests: Guests are served by the older rules.
           action: Upgrade, start or remove the member that the leader logs.
 
+      # A snapshot is due once the log has a sixteenth of its size. An entry counts as 64 bytes here.
       - alert: HoldfastSnapshotOld
-        expr: holdfast_snapshot_age_seconds > 3 * 3600 and holdfast_applied_index - holdfast_snapshot_index > 1e6
+        expr: |-
+          holdfast_snapshot_age_seconds > 3 * 3600
+          and holdfast_applied_index - holdfast_snapshot_index > clamp_min(holdfast_snapshot_bytes / 16 / 64, 1e6)
         for: 15m
         labels: {severity: ticket}
         annotations:

@@ -81,6 +81,13 @@ locals {
     }]...
   )
 
+  # The keys of `[capacity]`.
+  capacities = toset([
+    "hotels", "room_types", "rate_plans", "dated_rules", "bookings", "references", "guests", "records",
+    "receipts", "photos", "transfers", "checkouts", "webhooks", "saving_users", "price_watches",
+  ])
+  capacity_metrics = { used = "holdfast_capacity_used", capacity = "holdfast_capacity" }
+
   # The share of requests that a node or the balancer answered with 5xx, in percent.
   error_metrics = { requests = "RequestCount", nodes = "HTTPCode_Target_5XX_Count", balancer = "HTTPCode_ELB_5XX_Count" }
   error_share   = "100 * (FILL(nodes, 0) + FILL(balancer, 0)) / (FILL(requests, 0) + FILL(balancer, 0))"
@@ -102,6 +109,40 @@ resource "aws_cloudwatch_metric_alarm" "this" {
   treat_missing_data  = try(each.value.required, false) ? "breaching" : "notBreaching"
   alarm_actions       = [aws_sns_topic.this.arn]
   ok_actions          = [aws_sns_topic.this.arn]
+}
+
+resource "aws_cloudwatch_metric_alarm" "capacity" {
+  for_each            = local.capacities
+  alarm_name          = "${var.name}-capacity-${each.key}"
+  alarm_description   = "See the runbook in docs/operating/aws.md."
+  comparison_operator = "GreaterThanOrEqualToThreshold"
+  threshold           = 80
+  evaluation_periods  = 15
+  treat_missing_data  = "notBreaching"
+  alarm_actions       = [aws_sns_topic.this.arn]
+  ok_actions          = [aws_sns_topic.this.arn]
+
+  metric_query {
+    id          = "share"
+    expression  = "100 * used / capacity"
+    return_data = true
+  }
+
+  dynamic "metric_query" {
+    for_each = local.capacity_metrics
+
+    content {
+      id = metric_query.key
+
+      metric {
+        namespace   = var.name
+        metric_name = metric_query.value
+        dimensions  = { of = each.key }
+        stat        = "Maximum"
+        period      = 60
+      }
+    }
+  }
 }
 
 resource "aws_cloudwatch_metric_alarm" "errors" {

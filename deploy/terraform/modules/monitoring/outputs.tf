@@ -4,5 +4,5 @@ output "topic_arn" {
 
 output "node_metrics" {
   description = "The metrics that the nodes' collectors must send."
-  value       = [for alarm in local.node_alarms : alarm.metric]
+  value       = concat([for alarm in local.node_alarms : alarm.metric], values(local.capacity_metrics))
 }

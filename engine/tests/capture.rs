@@ -3,16 +3,18 @@
 
 use std::thread;
 
-use holdfast_engine::command::{Hold, JoinWaitlist};
+use holdfast_engine::ari::{Change, LineOutcome};
+use holdfast_engine::command::{Hold, JoinWaitlist, SetVersion};
 use holdfast_engine::ids::WaitId;
-use holdfast_engine::limits::WAITLIST_OFFER_S_MAX;
+use holdfast_engine::limits::{PRICE_MAX, WAITLIST_OFFER_S_MAX};
+use holdfast_engine::money::Amount;
 use holdfast_engine::state::{Capture, Decoded, LoadError, Part};
 use holdfast_engine::verify::Finding;
-use holdfast_engine::{Batch, Outcome, Reader, State, Verb, Verifier, Writer};
+use holdfast_engine::{Batch, Outcome, Reader, State, Verb, Verifier, Versioned, Writer};
 
 use crate::determinism::{log, replay};
 use crate::world::answer::Answer;
-use crate::world::{DAY, World, stay};
+use crate::world::{DAY, HORIZON, World, line, night, stay};
 
 type Records = Vec<(Part, Vec<u8>)>;
 
@@ -214,4 +216,33 @@ fn records_out_of_order_or_cut_are_refused() {
         cut[at].1.pop();
         assert!(load(&cut).is_err(), "{:?}", cut[at].0);
     }
+}
+
+#[test]
+fn wide_rate_words_are_captured_whole_and_in_far_fewer_bytes_under_rules_2() {
+    let mut world = World::new();
+    let products = [(); 32].map(|()| world.product());
+    for (product, number) in products.into_iter().zip(0i64..) {
+        // A large price or a stay-through limit alone makes a word too wide for its slot.
+        let price = Amount(if number < 20 { PRICE_MAX - number } else { 100_000 });
+        let change = Change {
+            allotment: Some(5),
+            price: Some(price),
+            min_stay_through: (number >= 10).then_some(2),
+            max_stay_through: (number >= 10).then_some(9),
+            ..Change::default()
+        };
+        assert_eq!(world.allot(&[line(product, 0, HORIZON - 1, change)]), [LineOutcome::Applied]);
+    }
+    let [whole, compact] = [1, 2].map(|version| {
+        world.run(Verb::SetVersion(SetVersion { of: Versioned::Rules, version }));
+        let records = records(world.writer.capture().unwrap(), || ());
+        let (loaded, reader) = load(&records).unwrap();
+        assert_eq!(loaded.digest(), world.writer.digest(), "rules {version}");
+        let rates = reader.rates(products[0].rate_plan, night(9), night(9));
+        assert_eq!(rates[0].1.price(), Some(Amount(PRICE_MAX)));
+        let calendars = records.iter().filter(|it| matches!(it.0, Part::Cells | Part::Rates));
+        calendars.map(|(_, bytes)| bytes.len()).sum::<usize>()
+    });
+    assert!(compact * 4 < whole, "{compact} and {whole} bytes");
 }

@@ -1,5 +1,6 @@
 //! Search finds the same as asking every hotel for its offerings, one by one.
 
+mod budget;
 mod writes;
 
 use holdfast_engine::ari::{Change, Line, Target};

@@ -37,7 +37,7 @@ fn code(outcome: &Outcome) -> Option<Code> {
 }
 
 /// Replaces the state with one that is loaded from its capture.
-fn reload(world: &mut World, bounds: Bounds) {
+pub fn reload(world: &mut World, bounds: Bounds) {
     let (mut loading, digest) = (State::load_within(bounds), world.writer.digest());
     let capture = world.writer.capture().unwrap();
     capture.write(|part, record| loading.put(Decoded::of(part, record.to_vec())?)).unwrap();

@@ -8,6 +8,7 @@ use std::process::{Command, Stdio};
 
 use holdfast_server::client::Request;
 use holdfast_telemetry::recorder::{Kind, METRICS};
+use holdfast_testkit::nodes::until;
 use http::Method;
 
 use crate::api::test_server::Dir;
@@ -77,6 +78,23 @@ async fn metrics_count_what_happened_and_pass_promtool() {
     assert_eq!(node.server.stop(), Some(0));
     let node = Watched::start(&dir, "");
     assert_eq!(value(&scrape(&node.data).await, "live_holds"), 1, "after a start from a snapshot");
+}
+
+#[tokio::test]
+async fn a_configured_capacity_is_shown_and_stays_after_a_restart_without_its_key() {
+    const RECEIPTS: &str = r#"capacity{of="receipts"}"#;
+    const HOTELS: &str = r#"capacity_used{of="hotels"}"#;
+    let dir = Dir::new();
+    let node = Watched::start(&dir, "[capacity]\nreceipts = 20000000\n");
+    assert_eq!(value(&scrape(&node.data).await, HOTELS), 0);
+    node.hotel(1).await;
+    let is_raised = async || value(&scrape(&node.data).await, RECEIPTS) == 20_000_000;
+    until("the leader raises the capacity", is_raised).await;
+    assert_eq!(node.server.stop(), Some(0));
+
+    let node = Watched::start(&dir, "");
+    let metrics = scrape(&node.data).await;
+    assert_eq!([RECEIPTS, HOTELS].map(|series| value(&metrics, series)), [20_000_000, 1]);
 }
 
 #[test]

@@ -217,7 +217,7 @@ fn parse(arguments: impl Iterator<Item = String>) -> Result<Asked, String> {
             "--quick" => asked.scale.quick = true,
             "--keep" => {
                 asked.builds.kept_data =
-                    Some(arguments.next().ok_or("--keep needs a directory")?.into())
+                    Some(arguments.next().ok_or("--keep needs a directory")?.into());
             }
             #[cfg(feature = "node")]
             "--plots" => {

@@ -156,8 +156,8 @@ fn with_learners(
 /// Copies the whole state to an empty mirror.
 fn resynchronise(node: Node, setup: &Setup<'_>) -> anyhow::Result<()> {
     const LABEL: &str = "the mirror's resynchronisation";
-    if holdfast_postgres::installed().is_none() || setup.minutes == 0 {
-        row(LABEL, "SKIPPED", "it needs PostgreSQL, and --minutes above 0");
+    if holdfast_postgres::installed().is_none() || setup.scale.quick {
+        row(LABEL, "SKIPPED", "it needs PostgreSQL, and a run without --quick");
         return Ok(());
     }
     let postgres = Postgres::start_in(setup.scratch, "");

@@ -77,7 +77,7 @@ impl Requests {
         }
         // The widest circle in Bangkok that has no more than so many hotels.
         let circle =
-            |metres: u32| format!("lat=13.745&lon=100.545&radius_km={}", f64::from(metres) / 1e3);
+            |metres: u32| format!("near=13.745,100.545&radius_km={}", f64::from(metres) / 1e3);
         let mut metres = 100;
         for step in (0..14).rev().map(|bit| 1 << bit) {
             if found(&circle(metres + step), 30)?["total"].as_u64() <= Some(CITY_HOTELS) {
@@ -95,7 +95,7 @@ impl Requests {
             searches(&circle(metres)),
             suggestions.collect(),
             searches(COUNTRY),
-            searches(&format!("{COUNTRY}&children=4,9")),
+            searches(&format!("{COUNTRY}&children_ages=4,9")),
         ];
         Ok(Self { address, all })
     }

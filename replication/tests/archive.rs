@@ -2,6 +2,7 @@
 
 mod cold;
 pub mod house;
+mod index;
 mod killed;
 mod segments;
 
@@ -58,8 +59,16 @@ fn archive_of(dir: &Path) -> DB {
 /// Key and value, as they are stored.
 type Record = (Box<[u8]>, Box<[u8]>);
 
-fn records(dir: &Path) -> Vec<Record> {
+fn rows(dir: &Path) -> Vec<Record> {
     archive_of(dir).iterator(rocksdb::IteratorMode::Start).map(Result::unwrap).collect()
+}
+
+fn is_of_index((key, _): &Record) -> bool {
+    key.starts_with(&[0xff; 2])
+}
+
+fn records(dir: &Path) -> Vec<Record> {
+    rows(dir).into_iter().filter(|row| !is_of_index(row)).collect()
 }
 
 async fn reopen(dir: &Path, change: impl FnOnce(&mut Options)) -> Result<Node, OpenError> {
@@ -143,6 +152,8 @@ async fn a_start_from_a_snapshot_restores_a_damaged_archive() {
     let dir = tempfile::tempdir().unwrap();
     let before = half_archived(&dir).await;
     let (opened, time) = options(dir.path(), 11);
+    // No segment is cut, so a start reads every record.
+    let opened = Options { archive_segment_bytes: usize::MAX, ..opened };
     let node = Node::open(opened).await.expect("opened");
     let taken = node.snapshots().take().await.expect("written");
     // One more leaves after the snapshot, so only the log has it.

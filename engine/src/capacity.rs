@@ -69,7 +69,7 @@ impl Capacity {
 
 impl Bounds {
     /// A partner's share keeps its proportion.
-    fn raise(&mut self, capacity: Capacity, to: u32) {
+    pub(crate) fn raise(&mut self, capacity: Capacity, to: u32) {
         let raise = |bound: &mut usize, parts: usize| *bound = (*bound).max(to as usize / parts);
         let shares = &mut self.shares;
         match capacity {

@@ -11,13 +11,13 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use crate::ari::{Line, Target};
+use crate::capacity::Capacity;
 use crate::catalogue::{Hotel, RatePlan, RoomType};
 use crate::civil::{LogTimeMs, Night};
 use crate::command::Allot;
 use crate::event::{Replaced, Run};
 use crate::ids::{HotelIx, PartnerId, RatePlanId, RatePlanIx, RoomTypeId, RoomTypeIx};
 use crate::inventory::{Given, Rows, Word};
-use crate::limits::OVERLAY_NIGHTS_MAX;
 use crate::outcome::Outcome;
 use crate::state::{Bounds, Reader, State, Writer};
 
@@ -84,8 +84,9 @@ impl DryRun {
         let (_, before) = positions.copy(reader, Bounds::default())?;
         let own = before.overlays.nights_count();
         let others = reader.overlays.nights_count().saturating_sub(own);
-        let overlay_nights = OVERLAY_NIGHTS_MAX.saturating_sub(others);
-        let bounds = Bounds { overlay_nights, ..Bounds::default() };
+        let mut bounds = Bounds::default();
+        bounds.raise(Capacity::DatedRules, reader.raised(Capacity::DatedRules));
+        bounds.overlay_nights = bounds.overlay_nights.saturating_sub(others);
         let (mut writer, after) = Positions::of(&before, HOTEL)?.copy(&before, bounds)?;
         writer.owners.count_overlay(partner, 0, overlay_nights_of(reader, partner));
         (writer.now_ms, writer.index) = (now_ms, reader.applied_index().saturating_add(1));

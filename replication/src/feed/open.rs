@@ -57,7 +57,9 @@ pub(super) fn open(options: FeedOptions, reader: Reader) -> io::Result<Recorder>
     let open = Open::begin(blocks.back().map_or(start, |last| last.head.next()), BLOCK_BYTES);
     let newest = watch::Sender::new(open.head().last);
     let index = Index::new(blocks, open, readers);
-    let spared = Spared::open(&dir, index.begin()..=index.end())?.into();
+    // They may reach beyond the feed, which the replay then writes again.
+    let end = Position::after_entry(lost_after.unwrap_or(u64::MAX));
+    let spared = Spared::open(&dir, index.begin()..=end)?.into();
     let shared = Arc::new(Shared { files: FILES, dir, index: index.into(), spared, newest });
     let recorder = Recorder::new(shared, reader, bytes_max.unwrap_or(0), on_failure);
     let mut recorder = recorder.after_files(files, unsynced);

@@ -57,7 +57,7 @@ pub(super) fn path_of(feed: &Path, file: u64) -> PathBuf {
 }
 
 impl Spared {
-    /// Keeps the whole files that lead up to a feed with these positions, and deletes the others.
+    /// Keeps the whole files that lead up to one of these positions, and deletes the others.
     pub fn open(feed: &Path, kept: std::ops::RangeInclusive<Position>) -> io::Result<Self> {
         let dir = feed.with_extension("spared");
         FILES.make_dir(&dir)?;

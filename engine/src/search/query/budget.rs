@@ -1,8 +1,9 @@
 //! The hotels that a search with a budget reads: the nearest ones of a circle, and a sample of any
 //! other area.
 //!
-//! **Invariant**: the choice depends only on the catalogue and the question, so all pages of a
-//! search are cut from the same hotels.
+//! **Invariant**: the choice depends only on the lists of places and the question, so all pages of
+//! a search are cut from the same hotels. After a hotel has moved, a node that has restarted has
+//! other chunks than one that has not.
 
 use super::SearchRequest;
 use crate::limits::SEARCH_SKIPS_PER_HOTEL;

@@ -98,7 +98,7 @@ pub struct SearchPage<'a> {
     /// Number of matching hotels on all pages.
     pub total: usize,
     /// `true` if the area has more hotels than a search without an account reads; otherwise left
-    /// out. The pages then have only some of them: search a smaller area, add a filter, or sign in.
+    /// out. The pages then have only some of them: search a smaller area, or sign in.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub total_is_lower_bound: bool,
     /// `null` on the last page.

@@ -12,6 +12,7 @@ use holdfast_engine::codec::encode;
 use holdfast_engine::ids::BookingId;
 use holdfast_engine::money::Currency;
 
+use super::limits::CREDIT_NOTES_SHARE;
 use crate::bookings::Visible;
 use crate::idempotency::Begun;
 use crate::receipts::issued::{Document, Issued, next_id, note};
@@ -19,7 +20,7 @@ use crate::receipts::limits::{RECEIPT_MS_KEPT, RECEIPTS_PER_BOOKING_MAX, VOID_CR
 use crate::receipts::share::{self, Share};
 use crate::receipts::stored::{Baht, Head, Parts, Receipt, Supplement, Voided, hotel_of};
 use crate::receipts::{Receipts, seller};
-use crate::registry::Transaction;
+use crate::registry::{Table, Transaction};
 use crate::{Done, Error};
 
 impl Receipts<'_> {
@@ -95,7 +96,8 @@ impl Receipts<'_> {
         let has_room = issued.correcting(None).len() < RECEIPTS_PER_BOOKING_MAX;
         let id = next_id(transaction, hotel)?.filter(|_| is_in_time && has_room);
         let id = id.ok_or(ReceiptError::Limit)?;
-        transaction.check_capacity::<Receipt>()?;
+        let most = self.app.capacity_of(Table::Receipts);
+        transaction.check_room::<Receipt>(most - most / CREDIT_NOTES_SHARE)?;
 
         let buyer = self.buyer(booking, buyer, &replaced)?;
         let terms = &booking.terms;

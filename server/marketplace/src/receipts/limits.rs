@@ -18,3 +18,5 @@ pub const CREDIT_NOTES_AGAIN_AFTER: Duration = Duration::from_secs(5);
 pub const CREDIT_CHANGES_MAX: usize = 262_144;
 /// Bookings with receipts that it checks at each look while it goes through all of them.
 pub const CREDIT_BOOKINGS_PER_LOOK: usize = 512;
+/// One in this many places of `capacity.receipts` is kept for credit notes.
+pub const CREDIT_NOTES_SHARE: usize = 16;

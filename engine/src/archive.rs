@@ -6,14 +6,18 @@
 //! **Invariant**: the digest is a sum over the records, so it can be computed again from them in
 //! any order.
 
+mod old_record;
+
 use xxhash_rust::xxh3::xxh3_128;
 
+pub use self::old_record::{Item, OldRecord};
 use crate::booking::Booking;
 use crate::codec::{self, Decode, Encode};
 
 /// What the state keeps of everything that was ever archived.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Encode, Decode)]
 pub struct Archived {
+    /// Bookings and [`OldRecord`]s.
     pub bookings: u64,
     /// The sum of the records' digests.
     pub digest: u128,

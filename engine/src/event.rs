@@ -7,6 +7,7 @@ mod replaced;
 
 use std::sync::Arc;
 
+use crate::archive::OldRecord;
 use crate::block::Block;
 use crate::booking::Booking;
 use crate::catalogue::{Hotel, Partner, RatePlan, RoomType};
@@ -79,6 +80,8 @@ pub enum Event {
     WaitlistChanged(Arc<Entry>),
     /// The stay is long over. The booking has moved from memory to the archive, unchanged.
     BookingArchived(Arc<Booking>),
+    /// The same for a record of the registry.
+    RecordArchived(Arc<OldRecord>),
     /// Added, changed or removed. What is used of it appears in the holds and bookings.
     PromoChanged(Arc<Promo>),
     /// A reader of the change feed has processed everything up to a position, or was removed.

@@ -21,12 +21,23 @@ pub const WITHHELD: u8 = 100;
 /// The table of raised capacities, by [`crate::capacity::Capacity::id`]. A record is a `u32`.
 pub const CAPACITIES: u8 = 106;
 
+/// The table of [`Key::archive_count`]. A record is a `u64`.
+pub const ARCHIVE_COUNTS: u8 = 107;
+
 /// Names a record. Keys are ordered by table, then by id.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Encode, Decode)]
 pub struct Key {
     /// The server assigns the numbers.
     pub table: u8,
     pub id: u128,
+}
+
+impl Key {
+    /// The record that counts how often this key, or one of those that share the count, was archived.
+    #[must_use]
+    pub const fn archive_count(self) -> Self {
+        Self { table: ARCHIVE_COUNTS, id: self.id % 1_021 }
+    }
 }
 
 /// The command that wrote a record last.

@@ -22,6 +22,7 @@ pub mod keys;
 mod ledger;
 mod listing;
 mod lookups;
+mod old_records;
 mod out_of_order;
 pub(crate) mod owners;
 mod people;

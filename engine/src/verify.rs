@@ -263,6 +263,7 @@ impl Touched {
             Event::PaymentLapsed { .. }
             | Event::Before(_)
             | Event::Noted(_)
+            | Event::RecordArchived(_)
             | Event::FeedConfirmed { .. } => {}
         }
     }

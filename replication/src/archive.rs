@@ -14,7 +14,7 @@ use std::io;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use holdfast_engine::archive::{self, Archived};
+use holdfast_engine::archive::{Archived, Item};
 use holdfast_engine::booking::Booking;
 use holdfast_engine::ids::BookingId;
 use holdfast_engine::{Event, Reader, codec};
@@ -114,19 +114,11 @@ impl Archive {
         &self.reader
     }
 
-    /// Queues the bookings that the entry at `index` archived. Waits only while too many steps are
+    /// Queues the items that the entry at `index` archived. Waits only while too many steps are
     /// queued. Fails if the writer has ended.
     pub fn keep(&self, index: u64, events: &[Event]) -> io::Result<()> {
-        let archived = |event: &Event| match event {
-            Event::BookingArchived(booking) => Some(Arc::clone(booking)),
-            _ => None,
-        };
-        let bookings: Vec<_> = events.iter().filter_map(archived).collect();
-        if bookings.is_empty() {
-            return Ok(());
-        }
-
-        self.writer.keep(index, bookings)
+        let items: Vec<_> = events.iter().filter_map(Item::of).collect();
+        if items.is_empty() { Ok(()) } else { self.writer.keep(index, items) }
     }
 
     /// Whether everything queued is written. Only then does a leader propose the next step.
@@ -149,7 +141,7 @@ impl Archive {
         let db = self.db.get().ok_or(ArchiveError::Closed)?;
         let Some(value) = db.get_pinned(key.bytes()).map_err(storage)? else { return Ok(None) };
         let kept = self.open_record(&db, key, &value)?;
-        Ok(Some(Arc::new(kept.booking()?)))
+        kept.booking()
     }
 
     /// Waits until everything queued is written and synced. Blocks.
@@ -277,8 +269,8 @@ impl Archive {
         let mut value = Vec::new();
         let read = FILES.read_archived(snapshot, |ArchivedRecord { index, record }| {
             let none = |error: codec::Error| ArchiveError::Snapshot(error.to_string());
-            let key = Key { group: self.group, id: archive::read(record).map_err(none)?.id };
-            record::put_bytes(key, index, record, &mut value);
+            let key = Key { group: self.group, id: Item::read(record).map_err(none)?.id() };
+            record::put(key, index, record, &mut value);
             batch.batch.put(key.bytes(), &value);
             batch.write_if(ARCHIVE_BATCH_BYTES)
         });

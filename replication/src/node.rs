@@ -31,8 +31,10 @@ mod tests;
 mod verification;
 pub(crate) mod versions;
 
+use std::collections::BTreeMap;
 use std::convert::Infallible;
 use std::io;
+use std::ops::RangeInclusive;
 use std::sync::Arc;
 
 use holdfast_engine::booking::Booking;
@@ -40,6 +42,7 @@ use holdfast_engine::civil::LogTimeMs;
 use holdfast_engine::cold::{Name, Row};
 use holdfast_engine::ids::BookingId;
 use holdfast_engine::lookup::Lookup;
+use holdfast_engine::registry::Record;
 use holdfast_engine::{Command, Reader, Ticket};
 use openraft::async_runtime::WatchReceiver;
 use parking_lot::Mutex;
@@ -182,8 +185,13 @@ impl Node {
     }
 
     /// Visits every booking that the archive has written. Reads all of it, and blocks.
-    pub fn for_each_archived(&self, mut visit: impl FnMut(Booking)) -> Result<(), ArchiveError> {
-        self.0.archive.for_each(u64::MAX, |kept| kept.booking().map(&mut visit))
+    pub fn for_each_archived(
+        &self,
+        mut visit: impl FnMut(Arc<Booking>),
+    ) -> Result<(), ArchiveError> {
+        self.0
+            .archive
+            .for_each(u64::MAX, |kept| kept.booking().map(|it| it.into_iter().for_each(&mut visit)))
     }
 
     /// Visits the bookings of a lookup, in memory or archived. One may come twice. Blocks.
@@ -194,7 +202,17 @@ impl Node {
     ) -> Result<(), ArchiveError> {
         // In the direction in which bookings move, so that none is missed.
         self.reader().look_up_bookings(lookup, &mut visit);
-        self.0.archive.look_up(lookup, |booking| visit(Arc::new(booking)))
+        self.0.archive.look_up(lookup, visit)
+    }
+
+    /// The archived records of a table in a range of ids, which the caller keeps small. Ask the
+    /// registry first and this second. Blocks.
+    pub fn old_records(
+        &self,
+        table: u8,
+        ids: &RangeInclusive<u128>,
+    ) -> Result<BTreeMap<u128, Arc<Record>>, ArchiveError> {
+        self.0.archive.old_records(table, ids)
     }
 
     /// A cold record, with the number of its block. Ask the reader first and this second. Blocks

@@ -304,12 +304,13 @@ pub struct SnapshotInFile {
 /// Reads and checks a snapshot file and the segments beside it, and builds its state. Blocks, and
 /// needs as much memory as the state.
 pub fn verify_snapshot_file(path: &Path) -> Result<SnapshotInFile, LoadError> {
-    let Loaded { meta: head, summary, writer, .. } = FILES.load(path)?;
+    let Loaded { meta: head, summary, writer, reader, .. } = FILES.load(path)?;
     for segment in &head.segments {
         Shelf::around(FILES, path).read_segment(segment)?;
     }
     let Summary { blocks, records, bytes, .. } = summary;
-    let (archived, digest) = (writer.archived().bookings, writer.digest());
+    let archived = writer.archived().bookings.saturating_sub(reader.old_records_count());
+    let digest = writer.digest();
     Ok(SnapshotInFile { head, bytes, blocks, records, archived, digest })
 }
 

@@ -10,10 +10,10 @@ use std::path::Path;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
-use holdfast_engine::archive::Archived;
+use holdfast_engine::archive::{Archived, Item};
 use holdfast_engine::digest::Digest;
 use holdfast_engine::verify::Finding;
-use holdfast_engine::{Event, Lacking, Reader, State, Verifier, Writer};
+use holdfast_engine::{Lacking, Reader, State, Verifier, Writer};
 
 use crate::GroupId;
 use crate::archive::{Archive, ArchiveError};
@@ -178,12 +178,8 @@ impl Replay {
         // A replay needs only the index of cold records.
         drop(self.writer.take_generations());
         self.verifier.after(&self.writer, &events);
-        for event in &events {
-            // A replay has no archive, so nobody else removes them from memory.
-            if let Event::BookingArchived(booking) = event {
-                self.reader.has_left(booking.id);
-            }
-        }
+        // A replay has no archive, so nobody else removes them from memory.
+        events.iter().filter_map(Item::of).for_each(|item| self.reader.item_has_left(&item));
         let due = self.scope.full || index % VERIFY_WHOLE_EVERY == VERIFY_WHOLE_EVERY - 1;
         if due && index >= self.scope.from {
             self.verifier.check_all(&self.writer);

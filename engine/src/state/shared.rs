@@ -19,6 +19,7 @@ use super::promos::Codes;
 use super::registry::Registry;
 use super::versions::Versions;
 use crate::admission::escrow::{Escrow, Leases};
+use crate::archive::OldRecord;
 use crate::block::Block;
 use crate::booking::{Booking, WrappedKey};
 use crate::catalogue::{Hotel, Partner, RatePlan, RoomType, TaxProfile};
@@ -90,6 +91,7 @@ pub struct Shared {
     pub(crate) arrivals: Arrivals,
     /// Archived bookings that the archive has not confirmed yet.
     pub(crate) leaving: Live<BookingId, Arc<Booking>>,
+    pub(crate) leaving_records: Live<crate::registry::Key, Arc<OldRecord>>,
     pub(crate) keys: Keys,
     pub(crate) cold: ColdIndex,
     pub(crate) guest_keys: Table<u128, Vec<WrappedKey>>,
@@ -148,6 +150,7 @@ impl Shared {
             bookings_of: Table::default(),
             arrivals: Arrivals::default(),
             leaving: Live::default(),
+            leaving_records: Live::default(),
             keys: Keys::default(),
             cold: ColdIndex::default(),
             guest_keys: Table::default(),
@@ -386,6 +389,7 @@ impl Shared {
             cold: _,
             // Not part of the state: the archive has it, or will.
             leaving: _,
+            leaving_records: _,
             // Not part of the state.
             escrow: _,
             leases: _,

@@ -151,6 +151,7 @@ fn hotel_of(writer: &Writer, event: &Event) -> Option<HotelIx> {
         | Event::WaitlistChanged(_)
         | Event::PromoChanged(_)
         | Event::Noted(_)
+        | Event::RecordArchived(_)
         | Event::FeedConfirmed { .. }
         | Event::Before(_) => None,
     }

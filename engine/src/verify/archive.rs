@@ -8,7 +8,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::finding::{Findings, Subject};
-use crate::archive::{self, Archived};
+use crate::archive::{Archived, Item};
 use crate::booking::Booking;
 use crate::civil::Night;
 use crate::command::Principal;
@@ -52,9 +52,9 @@ impl Archive {
             self.begin(writer);
         }
         let mut now = Archived::default();
-        for event in events {
-            if let Event::BookingArchived(booking) = event {
-                now.add(&archive::record(booking));
+        for item in events.iter().filter_map(Item::of) {
+            now.add(&item.bytes());
+            if let Item::Booking(booking) = &item {
                 self.keep(booking);
             }
         }

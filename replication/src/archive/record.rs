@@ -9,7 +9,9 @@
 //! **Invariant**: the bytes depend on the log alone, so writing a record again gives the same
 //! bytes.
 
-use holdfast_engine::archive;
+use std::sync::Arc;
+
+use holdfast_engine::archive::Item;
 use holdfast_engine::booking::Booking;
 use holdfast_engine::ids::BookingId;
 use holdfast_snapshot::ArchivePosition;
@@ -76,20 +78,20 @@ impl<'a> Kept<'a> {
         (self.index, self.key.id)
     }
 
-    pub fn booking(&self) -> Result<Booking, ArchiveError> {
+    /// `None` if it is no booking.
+    pub fn booking(&self) -> Result<Option<Arc<Booking>>, ArchiveError> {
+        Ok(if let Item::Booking(booking) = self.item()? { Some(booking) } else { None })
+    }
+
+    pub fn item(&self) -> Result<Item, ArchiveError> {
         let id = self.key.id;
-        archive::read(self.record)
+        Item::read(self.record)
             .map_err(|error| ArchiveError::Undecodable { id, error: error.to_string() })
     }
 }
 
-/// Writes the value of a booking that was archived at `index` into `out`, replacing its contents.
-pub(super) fn put(key: Key, index: u64, booking: &Booking, out: &mut Vec<u8>) {
-    put_bytes(key, index, &archive::record(booking), out);
-}
-
-/// The same for a booking that is already encoded.
-pub(super) fn put_bytes(key: Key, index: u64, bytes: &[u8], out: &mut Vec<u8>) {
+/// Writes the value of an item that was archived at `index` into `out`, replacing its contents.
+pub(super) fn put(key: Key, index: u64, bytes: &[u8], out: &mut Vec<u8>) {
     record::begin(out);
     out.extend_from_slice(&index.to_le_bytes());
     out.extend_from_slice(bytes);

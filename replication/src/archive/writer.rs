@@ -16,7 +16,7 @@ use std::sync::Arc;
 
 pub(super) use driver::Writer;
 use holdfast_engine::Reader;
-use holdfast_engine::booking::Booking;
+use holdfast_engine::archive::Item;
 
 use super::record::{self, Key};
 use crate::GroupId;
@@ -37,7 +37,7 @@ struct End {
 #[derive(Default)]
 struct Round {
     batch: WriteBatch,
-    bookings: Vec<Arc<Booking>>,
+    items: Vec<Item>,
     steps: usize,
 }
 
@@ -47,20 +47,20 @@ impl End {
     }
 
     /// `value` is a buffer that is reused.
-    fn add(&self, round: &mut Round, index: u64, bookings: Vec<Arc<Booking>>, value: &mut Vec<u8>) {
-        for booking in &bookings {
-            let key = Key { group: self.group, id: booking.id };
-            record::put(key, index, booking, value);
+    fn add(&self, round: &mut Round, index: u64, items: Vec<Item>, value: &mut Vec<u8>) {
+        for item in &items {
+            let key = Key { group: self.group, id: item.id() };
+            record::put(key, index, &item.bytes(), value);
             round.batch.put(key.bytes(), &value);
-            super::index::put(&mut round.batch, self.group, index, booking);
+            super::index::put(&mut round.batch, self.group, index, item);
         }
-        round.bookings.extend(bookings);
+        round.items.extend(items);
         round.steps += 1;
     }
 
     fn write(&mut self, round: Round) {
-        let Round { batch, bookings, .. } = round;
-        if self.failed.is_some() || bookings.is_empty() {
+        let Round { batch, items, .. } = round;
+        if self.failed.is_some() || items.is_empty() {
             return;
         }
         let written = match self.db.get() {
@@ -69,7 +69,7 @@ impl End {
             None => Err("the archive is closed".to_owned()),
         };
         match written {
-            Ok(()) => bookings.iter().for_each(|booking| self.reader.has_left(booking.id)),
+            Ok(()) => items.iter().for_each(|item| self.reader.item_has_left(item)),
             Err(error) => self.fail(error),
         }
     }

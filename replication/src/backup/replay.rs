@@ -4,9 +4,10 @@ use std::path::Path;
 
 #[cfg(test)]
 use holdfast_engine::State;
+use holdfast_engine::archive::Item;
 use holdfast_engine::cold::Generations;
 use holdfast_engine::digest::Digest;
-use holdfast_engine::{Event, Lacking, Reader, Writer};
+use holdfast_engine::{Lacking, Reader, Writer};
 use holdfast_snapshot::{LoadError, load};
 
 use super::StoredEntry;
@@ -81,12 +82,8 @@ impl Replay {
         }
         // A replay needs only the index of cold records.
         drop(self.writer.take_generations());
-        for event in &events {
-            // A replay has no archive, so nobody else removes them from memory.
-            if let Event::BookingArchived(booking) = event {
-                self.reader.has_left(booking.id);
-            }
-        }
+        // A replay has no archive, so nobody else removes them from memory.
+        events.iter().filter_map(Item::of).for_each(|item| self.reader.item_has_left(&item));
         self.last = Some(index);
         Ok(())
     }

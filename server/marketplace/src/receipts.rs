@@ -4,6 +4,7 @@
 //! **Invariant:** a hotel's documents are numbered from 1 without a gap, and what one says never
 //! changes. It can only be voided, and lose its buyer when the guest is erased.
 
+mod archive;
 pub mod baht;
 mod credit;
 mod credit_worker;

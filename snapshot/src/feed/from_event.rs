@@ -144,7 +144,10 @@ impl PublicIds {
                 ((None, None), What::TaxesChanged(Taxes { version }))
             }
             // `Before` belongs to the event that follows it.
-            Event::BookingArchived(_) | Event::Before(_) | Event::FeedConfirmed { .. } => {
+            Event::BookingArchived(_)
+            | Event::RecordArchived(_)
+            | Event::Before(_)
+            | Event::FeedConfirmed { .. } => {
                 return Ok(None);
             }
             _ => return self.catalogue_change(event, before),

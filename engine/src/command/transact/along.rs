@@ -67,6 +67,8 @@ pub enum Along {
     AllotStaged(Box<AllotStaged>),
     AddHotel(Box<AddHotel>),
     Withhold(Withhold),
+    /// Moves these records to the archive.
+    Archive(Vec<Key>),
 }
 
 impl Along {
@@ -79,6 +81,7 @@ impl Along {
             | Self::ChangeRatePlan(_)
             | Self::AddHotel(_)
             | Self::Withhold(_)
+            | Self::Archive(_)
                 if !writer.shared.rules().at_least(2) =>
             {
                 Code::Malformed.into()
@@ -90,6 +93,7 @@ impl Along {
             Self::AddPartner(add) => add.run(writer),
             Self::AddHotel(add) => add.run(writer),
             Self::Withhold(withhold) => withhold.run(writer),
+            Self::Archive(keys) => writer.archive_records(keys),
             Self::Allot { allot, outcomes } => allot_and_record(writer, allot, *outcomes),
             Self::AllotIfUnchanged { allot, checksum } => {
                 allot_if_unchanged(writer, allot, *checksum)

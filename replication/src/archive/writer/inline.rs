@@ -4,7 +4,7 @@ use std::io;
 use std::sync::Arc;
 
 use holdfast_engine::Reader;
-use holdfast_engine::booking::Booking;
+use holdfast_engine::archive::Item;
 use parking_lot::Mutex;
 
 use super::{End, Round};
@@ -24,10 +24,10 @@ impl Writer {
         Ok(Self(Mutex::new(End::new(db, group, reader, on_failure))))
     }
 
-    pub fn keep(&self, index: u64, bookings: Vec<Arc<Booking>>) -> io::Result<()> {
+    pub fn keep(&self, index: u64, items: Vec<Item>) -> io::Result<()> {
         let mut end = self.0.lock();
         let mut round = Round::default();
-        end.add(&mut round, index, bookings, &mut Vec::new());
+        end.add(&mut round, index, items, &mut Vec::new());
         end.write(round);
         Ok(())
     }

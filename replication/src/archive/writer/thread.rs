@@ -7,7 +7,7 @@ use std::thread::{self, JoinHandle};
 
 use crossbeam_channel::{Receiver, Sender, bounded};
 use holdfast_engine::Reader;
-use holdfast_engine::booking::Booking;
+use holdfast_engine::archive::Item;
 use parking_lot::Mutex;
 
 use super::{End, Round};
@@ -17,7 +17,7 @@ use crate::limits::{ARCHIVE_STEPS_TOGETHER_MAX, ARCHIVE_STEPS_WAITING_MAX};
 use crate::log::Database;
 
 enum Work {
-    Keep { index: u64, bookings: Vec<Arc<Booking>> },
+    Keep { index: u64, items: Vec<Item> },
     Then(Then),
 }
 
@@ -46,8 +46,8 @@ impl Writer {
         Ok(Self { work, thread: Mutex::new(Some(thread)) })
     }
 
-    pub fn keep(&self, index: u64, bookings: Vec<Arc<Booking>>) -> io::Result<()> {
-        self.work.send(Work::Keep { index, bookings }).map_err(|_| stopped())
+    pub fn keep(&self, index: u64, items: Vec<Item>) -> io::Result<()> {
+        self.work.send(Work::Keep { index, items }).map_err(|_| stopped())
     }
 
     pub fn settle(&self) -> io::Result<()> {
@@ -83,8 +83,8 @@ fn run(mut end: End, inbox: &Receiver<Work>) {
         let mut next = Some(first);
         let then = loop {
             match next {
-                Some(Work::Keep { index, bookings }) => {
-                    end.add(&mut round, index, bookings, &mut value);
+                Some(Work::Keep { index, items }) => {
+                    end.add(&mut round, index, items, &mut value);
                 }
                 Some(Work::Then(then)) => break Some(then),
                 None => break None,

@@ -68,7 +68,9 @@ impl SnapshotTaker {
                 _ => {}
             }
         }
-        self.archive.for_each(index, |kept| visit(Scanned::Booking(&kept.booking()?)))?;
+        self.archive.for_each(index, |kept| {
+            kept.booking()?.iter().try_for_each(|it| visit(Scanned::Booking(it)))
+        })?;
         Ok(state.finish()?.1)
     }
 }

@@ -154,7 +154,7 @@ pub const SEARCH_HOTELS_ANONYMOUS: usize = 8_192;
 /// Hotels of an area above which its searches yield to other work.
 pub const SEARCH_HOTELS_LARGE: usize = 4_096;
 
-/// Receipts and credit notes of all hotels that are kept. At the limit, no new receipt is issued.
+/// Receipts and credit notes in memory: those of bookings that are not archived.
 pub const RECEIPTS_MAX: usize = 16_000_000;
 
 /// Photos with files in the deployment, deleted ones included.

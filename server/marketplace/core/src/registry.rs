@@ -4,6 +4,8 @@
 //! read has changed, and otherwise the use case decides again (ADR 0030). **Invariant:** successful
 //! transactions are serializable in log order, however far this node lags.
 
+mod archived;
+
 use holdfast_api_types::assignment::Assignment;
 use holdfast_api_types::error::{Error, Unavailable};
 use holdfast_engine::civil::LogTimeMs;
@@ -85,11 +87,15 @@ pub enum Table {
     Assignments = 104,
     SecondFactors = 105,
     Capacities = 106,
+    ArchiveCounts = 107,
 }
 
 /// A record of one table.
 pub trait Row: Encode + Decode<()> {
     const TABLE: Table;
+
+    /// Whether old records move to the archive, where reads by id find them. None may be removed.
+    const IS_ARCHIVED: bool = false;
 
     /// The log time from which it no longer exists.
     fn expires_ms(&self) -> Option<LogTimeMs> {
@@ -121,9 +127,13 @@ pub struct Transaction<'a> {
 
 impl Transaction<'_> {
     pub fn get<R: Row>(&mut self, id: u128) -> Result<Option<R>, Error> {
+        if R::IS_ARCHIVED {
+            let count = R::key(id).archive_count();
+            self.command.expected.push((count, self.app.reader().registry().version(count)));
+        }
         let record = self.app.reader().registry().get(R::key(id));
         self.command.expected.push((R::key(id), record.as_ref().map(|record| record.version)));
-        self.app.decoded(record.as_deref())
+        self.app.decoded(self.app.or_archived::<R>(id, record)?.as_deref())
     }
 
     pub fn put<R: Row>(&mut self, id: u128, row: &R) {
@@ -203,10 +213,11 @@ impl<T> Done<T> {
 impl App {
     /// A record in this node's state.
     pub fn row<R: Row>(&self, id: u128) -> Result<Option<R>, Error> {
-        self.decoded(self.reader().registry().get(R::key(id)).as_deref())
+        let record = self.reader().registry().get(R::key(id));
+        self.decoded(self.or_archived::<R>(id, record)?.as_deref())
     }
 
-    /// Whether the record is stored, without reading it: one that has just expired may still be.
+    /// Whether the record is in memory, without reading it: one that has just expired may still be.
     pub fn has_row<R: Row>(&self, id: u128) -> bool {
         self.reader().registry().version(R::key(id)).is_some()
     }

@@ -147,7 +147,7 @@ impl Privacy {
             let mut in_memory = Vec::new();
             self.app.reader().for_each_booking(|booking| in_memory.push(Arc::clone(booking)));
             in_memory.into_iter().for_each(&mut consider);
-            node.for_each_archived(|it| consider(Arc::new(it)))
+            node.for_each_archived(consider)
         };
         read.map_err(unreadable_archive)?;
         Ok(found.into_values().rev().collect())

@@ -1,6 +1,7 @@
-//! The leader's worker that finds the bookings which lack a credit note.
+//! The leader's worker that finds the bookings which lack a credit note, and archives the
+//! documents of old ones.
 //!
-//! It stores nothing. A node that becomes leader goes through all bookings that have receipts, and
+//! It stores nothing. A node that becomes leader goes through all receipts that are in memory, and
 //! meanwhile and afterwards looks at those whose ledger or documents change. **Invariant:** the
 //! thread that applies the log never waits for it, and it writes nothing before rules 2.
 
@@ -13,7 +14,7 @@ use holdfast_replication::Follower;
 use tokio::time::sleep;
 
 use crate::jobs::{Changes, Job, OnLoss};
-use crate::receipts::credit;
+use crate::receipts::archive;
 use crate::receipts::limits::{
     CREDIT_BOOKINGS_PER_LOOK, CREDIT_CHANGES_MAX, CREDIT_NOTES_AGAIN_AFTER, CREDIT_NOTES_LOOK_EVERY,
 };
@@ -35,7 +36,9 @@ enum Change {
 impl Change {
     fn of(event: &Event) -> Option<Self> {
         match event {
-            Event::Paid { booking, .. } => Some(Self::Ledger(booking.id)),
+            Event::Paid { booking, .. } | Event::BookingArchived(booking) => {
+                Some(Self::Ledger(booking.id))
+            }
             Event::Noted(note) => note.after.as_deref()?.parse().ok().map(Self::Document),
             _ => None,
         }
@@ -83,7 +86,7 @@ impl CreditNotes {
                 ids.append(&mut failed);
             }
             for id in ids {
-                let Err(error) = Box::pin(credit::issue_due(&app, id)).await else { continue };
+                let Err(error) = Box::pin(archive::settle(&app, id)).await else { continue };
                 if failed.is_empty() {
                     retry_at = clock::timer() + CREDIT_NOTES_AGAIN_AFTER;
                     tracing::warn!(

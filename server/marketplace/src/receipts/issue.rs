@@ -12,13 +12,16 @@ use holdfast_engine::codec::encode;
 use holdfast_engine::ids::BookingId;
 use holdfast_engine::money::Currency;
 
-use super::limits::CREDIT_NOTES_SHARE;
 use crate::bookings::Visible;
 use crate::idempotency::Begun;
 use crate::receipts::issued::{Document, Issued, next_id, note};
-use crate::receipts::limits::{RECEIPT_MS_KEPT, RECEIPTS_PER_BOOKING_MAX, VOID_CREDIT_NOTES_MAX};
+use crate::receipts::limits::{
+    CREDIT_NOTES_SHARE, RECEIPT_MS_KEPT, RECEIPTS_PER_BOOKING_MAX, VOID_CREDIT_NOTES_MAX,
+};
 use crate::receipts::share::{self, Share};
-use crate::receipts::stored::{Baht, Head, Parts, Receipt, Supplement, Voided, hotel_of};
+use crate::receipts::stored::{
+    Baht, Head, OfBooking, Parts, Receipt, Supplement, Voided, hotel_of,
+};
 use crate::receipts::{Receipts, seller};
 use crate::registry::{Table, Transaction};
 use crate::{Done, Error};
@@ -67,6 +70,9 @@ impl Receipts<'_> {
                 let at_ms = self.app.now_ms();
                 receipt.voided = Some(Voided { at_ms, reason, replaced_by: None });
                 write_void(transaction, &hotel, &receipt)?;
+                // It brings an archived list back into memory, where the worker finds it.
+                let list: OfBooking = transaction.get(receipt.booking.0)?.ok_or(Error::Internal)?;
+                transaction.put(receipt.booking.0, &list);
             }
             transaction.answer(&receipt);
             Ok::<_, Error>(())

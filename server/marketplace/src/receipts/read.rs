@@ -19,10 +19,9 @@ use holdfast_engine::money::{Amount, Currency, ratio};
 use holdfast_engine::zone::Zone;
 
 use crate::receipts::stored::{
-    Item, Letterhead, OfBooking, Parts, Receipt, Supplement, hotel_of, id_of, number_of,
+    Item, LastNumber, Letterhead, OfBooking, Parts, Receipt, Supplement, hotel_of, id_of, number_of,
 };
 use crate::receipts::{baht, share};
-use crate::registry::ids_of;
 use crate::{App, Error};
 
 /// The receipts that one principal may see. Each module adds its use cases.
@@ -71,8 +70,25 @@ impl Receipts<'_> {
             return Err(page::foreign_cursor().into());
         }
         let after = cursor.max(Some(id_of(hotel, params.after_number.unwrap_or(0), u64::MAX)));
-        let ids = ids_of::<Receipt>(self.app.reader(), after);
-        self.page(most, ids.take_while(|id| hotel_of(*id) == hotel))
+        let LastNumber(last) = self.app.row(id.0)?.unwrap_or_default();
+        let numbered = |first: u32, count: u32| {
+            self.app.ids_within::<Receipt>(
+                &(id_of(hotel, first, 0)..=id_of(hotel, first.saturating_add(count - 1), u64::MAX)),
+            )
+        };
+        // Numbers have no gaps, and expire in their order, so a bisection finds the first that is kept.
+        let mut passed = after.map_or(0, number_of);
+        for step in (0..u32::BITS).rev().map(|bit| 1 << bit) {
+            let Some(number) = passed.checked_add(step).filter(|number| *number < last) else {
+                continue;
+            };
+            if self.page(1, numbered(number, 1)?.into_iter())?.items.is_empty() {
+                passed = number;
+            }
+        }
+        // More than the page needs, in case some expire meanwhile.
+        let ids = numbered(passed.saturating_add(1), 2 * most as u32 + 1)?;
+        self.page(most, ids.into_iter().filter(|id| Some(*id) > after))
     }
 
     /// Fails rather than leave out a receipt that cannot be read.

@@ -137,6 +137,7 @@ pub const fn number_of(id: u128) -> u32 {
 
 impl Row for Receipt {
     const TABLE: Table = Table::Receipts;
+    const IS_ARCHIVED: bool = true;
 
     fn expires_ms(&self) -> Option<LogTimeMs> {
         Some(self.issued_ms + RECEIPT_MS_KEPT)
@@ -145,6 +146,7 @@ impl Row for Receipt {
 
 impl Row for Supplement {
     const TABLE: Table = Table::ReceiptSupplements;
+    const IS_ARCHIVED: bool = true;
 
     fn expires_ms(&self) -> Option<LogTimeMs> {
         self.until_ms
@@ -153,6 +155,7 @@ impl Row for Supplement {
 
 impl Row for OfBooking {
     const TABLE: Table = Table::ReceiptLists;
+    const IS_ARCHIVED: bool = true;
 
     fn expires_ms(&self) -> Option<LogTimeMs> {
         self.until_ms

@@ -141,6 +141,7 @@ impl Words<'_> {
             }
             Along::Pay(pay) => payment(pay),
             Along::AddHotel(it) => format!("add hotel {}", it.id),
+            Along::Archive(keys) => format!("archive {} records", keys.len()),
             Along::Withhold(it) => {
                 let verb = if it.reason.is_some() { "withhold" } else { "offer" };
                 format!("{verb} room type {}", self.room(it.room_type))

@@ -87,7 +87,7 @@ impl RatePlanDraft {
 }
 
 /// A rate plan in its current state.
-#[derive(Debug, Clone, Encode, Decode)]
+#[derive(Debug, Clone, PartialEq, Eq, Encode, Decode)]
 pub struct RatePlan {
     pub ix: RatePlanIx,
     pub id: RatePlanId,

@@ -37,7 +37,7 @@ fn pack(word: u64) -> u32 {
     let bits = word & PRICE
         | (word >> MIN_ARRIVAL_AT & STAY) << STAY_AT
         | word >> FLAGS_AT << PACKED_FLAGS_AT;
-    u32::try_from(bits).ok().filter(|packed| unpack(*packed) == word).unwrap_or(WIDE)
+    u32::try_from(bits).ok().filter(|_| word & !unpack(WIDE) == 0).unwrap_or(WIDE)
 }
 
 impl Word for PackedRate {

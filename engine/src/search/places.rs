@@ -1,10 +1,10 @@
-//! Places: lists of hotels by province and by square of a grid of a tenth of a degree. The writer
-//! updates them; searches read immutable versions.
+//! Places: lists of hotels by province and by square of two grids. The writer updates them;
+//! searches read immutable versions.
 //!
 //! A list has what searches need to know of hotels and their offerings, side by side, so that a
 //! search reads memory from front to back and follows no pointers. It is divided into chunks, so
 //! that a change of a hotel copies only one. **Invariant**: a hotel is exactly once in its
-//! province's list and once in its square's.
+//! province's list and once in each of its squares.
 
 use std::collections::BTreeMap;
 use std::hash::Hash;
@@ -20,6 +20,10 @@ use crate::zone;
 const PER_DEGREE: i32 = 10;
 /// Micro-degrees of one grid square.
 const SQUARE_E6: i32 = 1_000_000 / PER_DEGREE;
+/// The same of the fine grid, which keeps a few streets of a dense city cheap.
+const FINE_E6: i32 = SQUARE_E6 / 10;
+/// Most fine squares that one search looks up.
+const FINE_SQUARES_MAX: i64 = 64;
 /// Most grid squares that one search looks up. For a larger area it takes all hotels.
 const SQUARES_MAX: i64 = 4_096;
 /// Hotels of one chunk: about 20 KB with ten offerings each.
@@ -90,12 +94,14 @@ pub struct Chunk {
 }
 
 pub(super) type List = Arc<Vec<Arc<Chunk>>>;
+type Grid = Names<(i16, i16), List>;
 
 /// The lists by province and by grid square.
 #[derive(Debug, Default)]
 pub struct Places {
     provinces: Names<u8, List>,
-    squares: Names<(i16, i16), List>,
+    squares: Grid,
+    fine_squares: Grid,
 }
 
 impl Chunk {
@@ -142,6 +148,11 @@ impl Chunk {
         self.hotels = Some((HotelIx(first.0.min(at.0)), HotelIx(last.0.max(at.0))));
     }
 
+    /// A copy to publish, without spare capacity.
+    fn finish(&self) -> Arc<Self> {
+        Arc::new(self.clone())
+    }
+
     /// A copy in which one hotel is updated, or removed if `now` is `None`.
     fn with(&self, hotel: HotelIx, now: Option<&Hotel>) -> Self {
         let mut changed = Self::default();
@@ -180,25 +191,23 @@ impl Places {
     /// Updates a hotel in the lists of its place, and removes it from those of its earlier place.
     /// Writer only.
     pub(crate) fn place(&self, hotel: &Hotel, before: Option<&Hotel>) {
-        let at =
-            |hotel: &Hotel| (hotel.draft.province, square(hotel.draft.lat_e6, hotel.draft.lon_e6));
-        let new = at(hotel);
-        if let Some(old) = before.map(at) {
-            if old.0 != new.0 {
-                rewrite(&self.provinces, old.0, |list| take(list, hotel.ix));
-            }
-            if old.1 != new.1 {
-                rewrite(&self.squares, old.1, |list| take(list, hotel.ix));
-            }
+        relist(&self.provinces, hotel, before, |entry| entry.province);
+        for (grid, side, _) in self.grids() {
+            relist(grid, hotel, before, |entry| square(entry.lat_e6, entry.lon_e6, side));
         }
-        rewrite(&self.provinces, new.0, |list| put(list, hotel));
-        rewrite(&self.squares, new.1, |list| put(list, hotel));
+    }
+
+    /// Each with the side of a square, and the most squares that a search looks up; the fine one first.
+    const fn grids(&self) -> [(&Grid, i32, i64); 2] {
+        [(&self.fine_squares, FINE_E6, FINE_SQUARES_MAX), (&self.squares, SQUARE_E6, SQUARES_MAX)]
     }
 
     /// Fills empty lists, without the copies that [`Self::place`] makes for each hotel.
     pub(crate) fn place_all(&self, hotels: &[Arc<Hotel>]) {
         fill(&self.provinces, hotels, |entry| entry.province);
-        fill(&self.squares, hotels, |entry| square(entry.lat_e6, entry.lon_e6));
+        for (grid, side, _) in self.grids() {
+            fill(grid, hotels, |entry| square(entry.lat_e6, entry.lon_e6, side));
+        }
     }
 
     /// Lists that together contain every hotel of the area once, and perhaps some outside it.
@@ -210,24 +219,40 @@ impl Places {
             Area::Box { west, south, east, north } => (west, south, east, north),
             Area::Circle { .. } => area.bounds(),
         };
-        let ((lat0, lon0), (lat1, lon1)) = (square(south, west), square(north, east));
-        let squares =
-            (i64::from(lat1) - i64::from(lat0) + 1) * (i64::from(lon1) - i64::from(lon0) + 1);
-        if squares > SQUARES_MAX {
-            // A budget takes the nearest squares of a circle.
-            return match area {
-                Area::Circle { .. } => self.squares.pin().values().cloned().collect(),
-                _ => provinces.values().cloned().collect(),
-            };
+        for (grid, side, most) in self.grids() {
+            let (lat0, lon0) = square(south, west, side);
+            let (lat1, lon1) = square(north, east, side);
+            let squares =
+                (i64::from(lat1) - i64::from(lat0) + 1) * (i64::from(lon1) - i64::from(lon0) + 1);
+            if squares <= most {
+                let columns = move |lat| (lon0..=lon1).map(move |lon| (lat, lon));
+                let known = grid.pin();
+                let found = (lat0..=lat1).flat_map(columns).filter_map(|square| known.get(&square));
+                return found.cloned().collect();
+            }
         }
-        let columns = move |lat| (lon0..=lon1).map(move |lon| (lat, lon));
-        let known = self.squares.pin();
-        let found = (lat0..=lat1).flat_map(columns).filter_map(|square| known.get(&square));
-        found.cloned().collect()
+        // A budget takes the nearest squares of a circle.
+        match area {
+            Area::Circle { .. } => self.squares.pin().values().cloned().collect(),
+            _ => provinces.values().cloned().collect(),
+        }
     }
 }
 
-fn fill<K: Ord + Hash>(lists: &Names<K, List>, hotels: &[Arc<Hotel>], key: fn(&Entry) -> K) {
+fn relist<K: Eq + Hash>(
+    lists: &Names<K, List>,
+    hotel: &Hotel,
+    before: Option<&Hotel>,
+    key: impl Fn(&Entry) -> K,
+) {
+    let new = key(&Entry::of(hotel));
+    if let Some(old) = before.map(|before| key(&Entry::of(before))).filter(|old| *old != new) {
+        rewrite(lists, old, |list| take(list, hotel.ix));
+    }
+    rewrite(lists, new, |list| put(list, hotel));
+}
+
+fn fill<K: Ord + Hash>(lists: &Names<K, List>, hotels: &[Arc<Hotel>], key: impl Fn(&Entry) -> K) {
     let mut places = BTreeMap::<K, Vec<Chunk>>::new();
     for hotel in hotels {
         let entry = Entry::of(hotel);
@@ -237,15 +262,14 @@ fn fill<K: Ord + Hash>(lists: &Names<K, List>, hotels: &[Arc<Hotel>], key: fn(&E
         list.push(chunk);
     }
     for (key, list) in places {
-        // A copy has no spare capacity.
-        lists.pin().insert(key, Arc::new(list.iter().cloned().map(Arc::new).collect()));
+        lists.pin().insert(key, Arc::new(list.iter().map(Chunk::finish).collect()));
     }
 }
 
 /// Updates the hotel in its chunk, or adds it to the first chunk with room.
 fn put(list: &mut Vec<Arc<Chunk>>, hotel: &Hotel) {
     if let Some(chunk) = list.iter_mut().find(|chunk| chunk.holds(hotel.ix)) {
-        *chunk = Arc::new(chunk.with(hotel.ix, Some(hotel)));
+        *chunk = chunk.with(hotel.ix, Some(hotel)).finish();
         return;
     }
     let entry = Entry::of(hotel);
@@ -253,19 +277,19 @@ fn put(list: &mut Vec<Arc<Chunk>>, hotel: &Hotel) {
         Some(chunk) => {
             let mut longer = Chunk::clone(chunk);
             longer.push(entry, &hotel.offerings);
-            *chunk = Arc::new(longer);
+            *chunk = longer.finish();
         }
         None => {
             let mut chunk = Chunk::default();
             chunk.push(entry, &hotel.offerings);
-            list.push(Arc::new(chunk));
+            list.push(chunk.finish());
         }
     }
 }
 
 fn take(list: &mut Vec<Arc<Chunk>>, hotel: HotelIx) {
     for chunk in list.iter_mut().filter(|chunk| chunk.holds(hotel)) {
-        *chunk = Arc::new(chunk.with(hotel, None));
+        *chunk = chunk.with(hotel, None).finish();
     }
     list.retain(|chunk| !chunk.entries.is_empty());
 }
@@ -282,9 +306,9 @@ fn rewrite<K: Eq + Hash>(
     lists.insert(key, Arc::new(list));
 }
 
-#[allow(clippy::cast_possible_truncation)] // ±180 degrees are ±1,800 squares.
-fn square(lat_e6: i32, lon_e6: i32) -> (i16, i16) {
-    (lat_e6.div_euclid(SQUARE_E6) as i16, lon_e6.div_euclid(SQUARE_E6) as i16)
+#[allow(clippy::cast_possible_truncation)] // ±180 degrees are ±18,000 fine squares.
+fn square(lat_e6: i32, lon_e6: i32, side_e6: i32) -> (i16, i16) {
+    (lat_e6.div_euclid(side_e6) as i16, lon_e6.div_euclid(side_e6) as i16)
 }
 
 impl Area {
@@ -298,7 +322,8 @@ impl Area {
             Self::Box { west, south, east, north } => (west, south, east, north),
             Self::Circle { lat_e6, lon_e6, radius_m } => {
                 let (lat, lon) = (f64::from(lat_e6) / 1e6, f64::from(lon_e6) / 1e6);
-                let lat_span = (f64::from(radius_m) / EARTH_M).to_degrees();
+                // Distances are rounded down to metres.
+                let lat_span = ((f64::from(radius_m) + 2.0) / EARTH_M).to_degrees();
                 let shrink = lat.to_radians().cos().max(0.01);
                 let lon_span = lat_span / shrink;
                 let e6 = |degrees: f64, most: f64| (degrees.clamp(-most, most) * 1e6) as i32;

@@ -14,9 +14,10 @@
 //!
 //! An unknown word is the number of the change that made it so. A search notes it, reads the
 //! calendars, and replaces exactly that word: if there was a change in between, it fails.
+//! Before the first search a word is 0, and the writer leaves it so: its page takes no memory.
 
 use std::sync::Arc;
-use std::sync::atomic::Ordering;
+use std::sync::atomic::{Ordering, fence};
 
 use crate::catalogue::{Hotel, HotelStatus};
 use crate::civil::Night;
@@ -29,6 +30,8 @@ use crate::state::Shared;
 use crate::sync::{AtomicU64, SCHEDULED, lock};
 
 const KNOWN: u64 = 1 << 63;
+/// An unknown word that a search is about to fill for the first time.
+const WANTED: u64 = KNOWN - 1;
 const CHEAPEST_AT: u32 = 58;
 const FLAGS_AT: u32 = 32;
 /// Offerings of a hotel that a summary can name; the others are looked up in the calendars.
@@ -190,8 +193,12 @@ impl Summaries {
         // Relaxed: only the writer changes it.
         let change = self.changes.load(Ordering::Relaxed) + 1;
         self.changes.store(change, Ordering::Relaxed);
+        // SeqCst: pairs with the fence in `fill`. Either this thread sees that a word is wanted, or
+        // the search sees what has changed.
+        fence(Ordering::SeqCst);
         for part in row.parts(from, count) {
-            for slot in part {
+            // Relaxed: ordered by the fence.
+            for slot in part.iter().filter(|slot| slot.load(Ordering::Relaxed) != 0) {
                 // Release: pairs with the Acquire in `get`, so that whoever sees the number sees
                 // the change.
                 slot.store(change, Ordering::Release);
@@ -299,7 +306,12 @@ impl NightSummaries<'_> {
         let slots = || row.over(&self.span).flatten();
         // Before the calendars are read. Acquire: pairs with the Release in `forget`: whoever sees
         // the number of a change sees the change.
-        let words: Few<u64, 8> = slots().map(|slot| slot.load(Ordering::Acquire)).collect();
+        let want = |slot: &AtomicU64| {
+            slot.compare_exchange(0, WANTED, Ordering::Acquire, Ordering::Acquire)
+        };
+        let words: Few<u64, 8> = slots().map(|slot| want(slot).err().unwrap_or(WANTED)).collect();
+        // SeqCst: pairs with the fence in `forget`.
+        fence(Ordering::SeqCst);
         let made = make();
         // Otherwise the calendars may have been read by an older list of offerings.
         if self.are_current() {

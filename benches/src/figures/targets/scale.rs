@@ -199,7 +199,8 @@ fn reads(voter: Node, requests: &Requests, scratch: &Path) -> anyhow::Result<()>
         };
         anyhow::Ok(medians(&(0..3).map(round).collect::<Result<Vec<_>, _>>()?)[0])
     };
-    let alone = rate(&[&limited])?;
+    // The first rounds in a control group are slower.
+    let alone = rate(&[&limited])?.max(rate(&[&limited])?);
     row("the voter alone", &per_s(alone), "");
     with_learners(&limited, 3, scratch, |learners| {
         let mut nodes = vec![&limited];

@@ -14,6 +14,7 @@ pub use self::decoded::Decoded;
 use self::decoded::{Form, store_pages};
 use super::part::Part;
 use super::{Head, Name};
+use crate::Outcome;
 use crate::block::Block;
 use crate::booking::{Booking, WrappedKey};
 use crate::catalogue::{Hotel, Partner, RatePlan, RoomType};
@@ -28,6 +29,7 @@ use crate::promo::Promo;
 use crate::quote::tax;
 use crate::rates::DatedRules;
 use crate::state::cooling;
+use crate::state::keys::{Key, Stored};
 use crate::state::listing::List;
 use crate::state::owners::{Kept, Stock};
 use crate::state::references::Reference;
@@ -132,8 +134,7 @@ impl Loading {
                 list.into_iter().all(|booking| writer.load_booking(booking))
             }
             Form::Keys(list) => {
-                list.into_iter()
-                    .for_each(|(key, stored)| writer.shared.keys.add(key, stored.into()));
+                list.into_iter().for_each(|(key, stored)| writer.load_answer(key, stored));
                 true
             }
             Form::Bytes(bytes) => return self.put_bytes(part, &bytes),
@@ -362,6 +363,16 @@ impl Writer {
             self.owners.stock_up(partner, Stock::RatePlans);
         }
         shared.grow_rate_plan(at) && shared.rate_plans.push(plan) == Some(at)
+    }
+
+    /// An answer shares its rate plan with the catalogue again, as it did when it was given.
+    fn load_answer(&self, key: Key, mut stored: Stored) {
+        if let Outcome::RatePlan(plan) = &mut stored.outcome
+            && let Some(same) = self.shared.rate_plans.get_full(plan.ix.0).filter(|it| it == plan)
+        {
+            *plan = same;
+        }
+        self.shared.keys.add(key, stored.into());
     }
 
     /// Lists by hotel grow up to the position that a record names, so it must exist.

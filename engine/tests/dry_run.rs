@@ -1,14 +1,17 @@
 //! A dry run says what apply does, and changes nothing.
 
-use holdfast_engine::ari::{Line, LineOutcome, Target};
-use holdfast_engine::command::Allot;
+use holdfast_engine::ari::{Change, Line, LineOutcome, Target};
+use holdfast_engine::capacity::Capacity;
+use holdfast_engine::command::{AddPartner, Allot, Genesis, SetVersion, Transact};
 use holdfast_engine::dry_run::DryRun;
 use holdfast_engine::event::Replaced;
 use holdfast_engine::ids::HotelIx;
-use holdfast_engine::{Night, Outcome, Reader, Verb};
+use holdfast_engine::limits::OVERLAY_NIGHTS_PER_PARTNER_MAX;
+use holdfast_engine::registry::{CAPACITIES, Key, Value};
+use holdfast_engine::{Night, Outcome, Reader, Verb, Versioned, codec};
 
 use crate::determinism::log_of;
-use crate::world::{ADMIN, World};
+use crate::world::{ADMIN, PARTNER, World, genesis, line};
 
 fn hotel_of(reader: &Reader, line: &Line) -> Option<HotelIx> {
     match line.target {
@@ -106,4 +109,29 @@ fn a_dry_run_of_random_lines_predicts_every_outcome_and_every_night() {
     let applied = outcomes.iter().filter(|it| **it == LineOutcome::Applied).count();
     let rejected = outcomes.iter().filter(|it| matches!(it, LineOutcome::Rejected(_))).count();
     assert!(applied > 100 && rejected > 100, "{applied} applied, {rejected} rejected");
+}
+
+/// A dry run knows no bounds below the defaults, so the partner has to fill its real share.
+#[test]
+fn a_dry_run_honours_a_raised_capacity_of_dated_rules() {
+    const NIGHTS: u16 = 1_000;
+    let mut world = World::unborn();
+    world.run(Verb::Genesis(Genesis { horizon_nights: NIGHTS, ..genesis() }));
+    world.run(Verb::SetVersion(SetVersion { of: Versioned::Rules, version: 2 }));
+    world.run(Verb::AddPartner(AddPartner { id: PARTNER, name: "Chain".to_owned() }));
+    let change = Change { min_advance: Some(Some(2)), ..Change::default() };
+    let plans = 0..OVERLAY_NIGHTS_PER_PARTNER_MAX / usize::from(NIGHTS);
+    let lines: Vec<_> = plans.map(|_| line(world.product(), 0, NIGHTS - 1, change)).collect();
+    world.allot(&lines);
+    assert_eq!(world.reader.used(Capacity::DatedRules), OVERLAY_NIGHTS_PER_PARTNER_MAX);
+    let one_more = |world: &mut World| {
+        let product = world.product();
+        compare(world, product.hotel, &[line(product, 5, 5, change)])
+    };
+    assert!(matches!(one_more(&mut world)[..], [LineOutcome::Rejected(_)]));
+
+    let key = Key { table: CAPACITIES, id: Capacity::DatedRules.id() };
+    let writes = vec![(key, Some(Value { bytes: codec::encode(&u32::MAX), expires_ms: None }))];
+    world.run(Verb::Transact(Box::new(Transact { writes, ..Transact::default() })));
+    assert_eq!(one_more(&mut world), [LineOutcome::Applied]);
 }

@@ -16,6 +16,7 @@ mod ledgers;
 mod locks;
 mod moderation;
 mod money;
+mod old_records;
 mod parties;
 mod payments;
 mod promos;

@@ -4,6 +4,7 @@ mod cold;
 pub mod house;
 mod index;
 mod killed;
+mod old_records;
 mod segments;
 
 use std::path::Path;

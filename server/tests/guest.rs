@@ -5,6 +5,7 @@ mod additions;
 mod addresses;
 mod agents;
 mod archive;
+mod archived_receipts;
 mod arrivals;
 mod availability;
 mod batches;

@@ -51,7 +51,7 @@ pub fn options(dir: &Path, days_on: u64) -> (Options, Arc<DrivenTime>) {
     (options, time)
 }
 
-async fn run(node: &Node, verb: Verb) -> Outcome {
+pub async fn run(node: &Node, verb: Verb) -> Outcome {
     let applied = node.submit(Command::plain(verb), None).await.expect("applied");
     assert!(applied.outcome.refusal().is_none(), "{:?}", applied.outcome);
     applied.outcome

@@ -20,7 +20,7 @@ use crate::guest::test_node::{Answer, Caller, TestNode};
 /// One room for three nights.
 const TOTAL: i64 = 435_923;
 
-async fn paying() -> TestNode {
+pub async fn paying() -> TestNode {
     TestNode::open_paying(json!({"providers": ["mock"]}), json!({})).await
 }
 
@@ -29,7 +29,7 @@ async fn post(desk: &Caller, path: &str, body: &Value) {
     assert!(answer.status < 300, "{}", answer.body);
 }
 
-async fn refund(desk: &Caller, booking: &str, amount: i64) {
+pub async fn refund(desk: &Caller, booking: &str, amount: i64) {
     post(desk, &format!("{booking}/refunds"), &json!({"amount": amount})).await;
 }
 
@@ -37,13 +37,13 @@ async fn wait_for_payment(desk: &Caller, booking: &str, field: &str, amount: i64
     until(field, async || desk.get(booking).await.body["payment"][field]["amount"] == amount).await;
 }
 
-async fn documents(caller: &Caller, of: &str) -> Vec<Value> {
+pub async fn documents(caller: &Caller, of: &str) -> Vec<Value> {
     let page = caller.get(&format!("{of}/receipts")).await.expect(200);
     page.body["items"].as_array().unwrap().clone()
 }
 
 /// Waits for the booking's document with this number, in a hotel without other bookings.
-async fn document(caller: &Caller, booking: &str, number: usize) -> Answer {
+pub async fn document(caller: &Caller, booking: &str, number: usize) -> Answer {
     until("it is issued", async || documents(caller, booking).await.len() >= number).await;
     let all = documents(caller, booking).await;
     assert_eq!(all[number - 1]["number"], number);

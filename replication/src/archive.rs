@@ -170,7 +170,7 @@ impl Archive {
     ) -> Result<(), E> {
         let (from, end) = Key::range(self.group);
         let none = || ArchiveError::Storage("a key is none of an archive's".to_owned());
-        self.range(from.to_vec(), &end, |db, key, value| {
+        self.range(from.to_vec(), &end, false, |db, key, value| {
             visit(db, Key::read(key).ok_or_else(none)?, value)
         })
     }
@@ -181,11 +181,12 @@ impl Archive {
         &self,
         mut from: Vec<u8>,
         end: &[u8],
+        fills_cache: bool,
         mut visit: impl FnMut(&rocks::DB, &[u8], &[u8]) -> Result<(), E>,
     ) -> Result<(), E> {
         while from.as_slice() < end {
             let db = self.db.get().ok_or(ArchiveError::Closed)?;
-            let mut rows = db.raw_iterator_opt(rocks::range(&from, end, false));
+            let mut rows = db.raw_iterator_opt(rocks::range(&from, end, fills_cache));
             rows.seek(&from);
             for _ in 0..ARCHIVE_READ_TOGETHER {
                 let Some((key, value)) = rows.item() else { break };

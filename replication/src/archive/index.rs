@@ -120,7 +120,7 @@ impl Archive {
         mut visit: impl FnMut(Kept<'_>) -> Result<(), E>,
     ) -> Result<(), E> {
         let end = [key(self.group, kind, last), vec![1]].concat();
-        self.range(from, &end, |db, row, _| {
+        self.range(from, &end, kind == RECORD, |db, row, _| {
             let id = row.last_chunk().map_or(0, |id| u128::from_be_bytes(*id));
             let key = Key { group: self.group, id: BookingId(id) };
             let value = db.get_pinned(key.bytes()).map_err(storage)?;

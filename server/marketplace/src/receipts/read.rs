@@ -14,7 +14,7 @@ use holdfast_api_types::receipt::{
 };
 use holdfast_api_types::text::Text;
 use holdfast_engine::codec::decode;
-use holdfast_engine::ids::{BookingId, HotelId};
+use holdfast_engine::ids::{BookingId, HotelId, HotelIx};
 use holdfast_engine::money::{Amount, Currency, ratio};
 use holdfast_engine::zone::Zone;
 
@@ -71,24 +71,27 @@ impl Receipts<'_> {
         }
         let after = cursor.max(Some(id_of(hotel, params.after_number.unwrap_or(0), u64::MAX)));
         let LastNumber(last) = self.app.row(id.0)?.unwrap_or_default();
-        let numbered = |first: u32, count: u32| {
-            self.app.ids_within::<Receipt>(
-                &(id_of(hotel, first, 0)..=id_of(hotel, first.saturating_add(count - 1), u64::MAX)),
-            )
-        };
-        // Numbers have no gaps, and expire in their order, so a bisection finds the first that is kept.
-        let mut passed = after.map_or(0, number_of);
-        for step in (0..u32::BITS).rev().map(|bit| 1 << bit) {
-            let Some(number) = passed.checked_add(step).filter(|number| *number < last) else {
-                continue;
-            };
-            if self.page(1, numbered(number, 1)?.into_iter())?.items.is_empty() {
-                passed = number;
-            }
-        }
+        let first = self.first_kept(hotel, after.map_or(0, number_of).saturating_add(1), last)?;
         // More than the page needs, in case some expire meanwhile.
-        let ids = numbered(passed.saturating_add(1), 2 * most as u32 + 1)?;
+        let ids = self.numbered(hotel, first, first.saturating_add(2 * most as u32))?;
         self.page(most, ids.into_iter().filter(|id| Some(*id) > after))
+    }
+
+    fn numbered(self, hotel: HotelIx, first: u32, last: u32) -> Result<Vec<u128>, Error> {
+        self.app.ids_within::<Receipt>(&(id_of(hotel, first, 0)..=id_of(hotel, last, u64::MAX)))
+    }
+
+    /// Numbers have no gaps and expire in their order, so a bisection finds the first that is kept.
+    fn first_kept(self, hotel: HotelIx, mut first: u32, mut last: u32) -> Result<u32, Error> {
+        let mut number = first;
+        while first < last {
+            match self.numbered(hotel, number, number)?.first() {
+                Some(id) if self.app.row::<Receipt>(*id)?.is_some() => last = number,
+                _ => first = number + 1,
+            }
+            number = first.midpoint(last);
+        }
+        Ok(first)
     }
 
     /// Fails rather than leave out a receipt that cannot be read.

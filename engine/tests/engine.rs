@@ -18,6 +18,7 @@ mod full;
 mod hostile;
 mod legacy;
 mod lookups;
+mod memory;
 mod mix;
 mod model;
 mod outcomes;

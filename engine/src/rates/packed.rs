@@ -14,6 +14,7 @@ use std::sync::atomic::Ordering;
 
 use super::word::{FLAGS_AT, MIN_ARRIVAL_AT};
 use crate::inventory::Word;
+use crate::storage::Slot;
 use crate::sync::AtomicU32;
 
 const PRICE: u64 = (1 << STAY_AT) - 1;
@@ -25,6 +26,14 @@ const WIDE: u32 = u32::MAX;
 #[derive(Debug, Default)]
 #[repr(transparent)]
 pub struct PackedRate(AtomicU32);
+
+#[allow(unsafe_code, reason = "arenas make their slots from zeroed memory")]
+// SAFETY: it is a transparent atomic integer, for which zeros are zero.
+unsafe impl Slot for PackedRate {
+    fn zero() -> Self {
+        Self::default()
+    }
+}
 
 #[inline]
 const fn unpack(packed: u32) -> u64 {

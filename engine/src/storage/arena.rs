@@ -5,7 +5,6 @@
 //! **Invariant**: a slot's address is valid and the same for the arena's whole life.
 #![allow(unsafe_code)] // Zeroed memory from the system, used as a slice of atomics.
 
-use crate::rates::PackedRate;
 use crate::sync::{AtomicU16, AtomicU64};
 
 /// What a slot can be: an atomic integer that starts at zero.
@@ -22,13 +21,6 @@ pub unsafe trait Slot: Send + Sync {
 unsafe impl Slot for AtomicU64 {
     fn zero() -> Self {
         Self::new(0)
-    }
-}
-
-// SAFETY: as above; it is a transparent wrapper.
-unsafe impl Slot for PackedRate {
-    fn zero() -> Self {
-        Self::default()
     }
 }
 

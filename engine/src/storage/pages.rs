@@ -8,8 +8,7 @@ use std::sync::OnceLock;
 /// Items of one page. One less than a round number: the allocator adds the alignment to the size,
 /// and would round a full page up by a quarter (ADR 0009).
 pub const PAGE: usize = if crate::sync::SCHEDULED { 16 } else { 511 };
-/// Pages of one chapter, and number of chapters: enough for
-/// [`crate::limits::REGISTRY_TOTAL_MAX`] items.
+/// Pages of one chapter, and number of chapters: enough for all records of the registry.
 const CHAPTER: usize = if crate::sync::SCHEDULED { 512 } else { 1_024 };
 const CHAPTERS: usize = if crate::sync::SCHEDULED { 256 } else { 1_024 };
 

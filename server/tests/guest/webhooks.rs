@@ -232,7 +232,10 @@ async fn a_webhook_is_told_of_events_that_are_no_longer_kept() {
     current.logged(1).await;
     let mut pacer = Hook::of(app.partner("rival")).await;
     let (node, position) = (app.state.node(), lost.json()["position"].clone());
-    let notes = vec![Note::new(Topic::Session, &"x".repeat(TEXT_BYTES_MAX), "filled"); 16];
+    // Only the partner's own changes push its events out.
+    let partner = app.state.all_hotels().next().unwrap().partner;
+    let notes =
+        vec![Note::new(Topic::Session, &"x".repeat(TEXT_BYTES_MAX), "filled").of(partner); 16];
     let filler = Command::plain(Verb::Transact(Transact { notes, ..Transact::default() }.into()));
     while node.change_feed().status().oldest <= position.as_str().unwrap().parse().unwrap() {
         for _ in 0..32 {

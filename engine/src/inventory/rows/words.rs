@@ -96,27 +96,13 @@ impl<A: Word> Rows<A> {
     }
 }
 
-#[cfg(all(test, target_os = "linux", not(holdfast_checked)))]
+#[cfg(all(test, not(holdfast_checked)))]
 mod tests {
     use super::*;
-    use crate::money::Amount;
-    use crate::rates::{PackedRate, RateWord};
+
+    use crate::rates::PackedRate;
 
     const ROWS: u32 = 512;
-
-    /// Bytes of the narrow arena that have memory of their own, by the kernel's page map.
-    fn resident(rows: &Rows<PackedRate>) -> usize {
-        use std::os::unix::fs::FileExt;
-        const EXCLUSIVE: u64 = 1 << 56;
-        let said = std::process::Command::new("getconf").arg("PAGESIZE").output().unwrap().stdout;
-        let page: usize = String::from_utf8(said).unwrap().trim().parse().unwrap();
-        let slots = &*rows.row(0).unwrap().segment.slots;
-        let mut entries = vec![0; size_of_val(slots) / page * 8];
-        let map = std::fs::File::open("/proc/self/pagemap").unwrap();
-        map.read_exact_at(&mut entries, (slots.as_ptr().addr() / page * 8) as u64).unwrap();
-        let entries = entries.as_chunks().0.iter().map(|entry| u64::from_ne_bytes(*entry));
-        entries.filter(|entry| entry & EXCLUSIVE != 0).count() * page
-    }
 
     #[test]
     fn a_slot_returns_each_word_whether_or_not_it_fits() {
@@ -137,28 +123,6 @@ mod tests {
                 let found = rows.row(number).unwrap().words(Night(40), 20);
                 assert!(found.eq((0..20).map(|night| word(number, night))), "{turn} {number}");
             }
-        }
-    }
-
-    #[test]
-    fn only_nights_with_a_price_take_memory_and_past_ones_return_it() {
-        let rows = Rows::<PackedRate>::new(ROWS);
-        rows.set_horizon(730);
-        rows.grow(ROWS - 1);
-        let word = RateWord(0).with_price(Amount(15_000_000)).0;
-        for row in (0..ROWS).map(|row| rows.row(row).unwrap()) {
-            row.nights(Night(0), 360).for_each(|slot| row.store(slot, word));
-        }
-        let per_night = |nights: usize| resident(&rows) / nights / ROWS as usize;
-        assert_eq!(per_night(360), 4);
-        assert!(rows.row(0).unwrap().segment.wide.get().is_none());
-        for night in (600..752).chain(0..100) {
-            (0..ROWS).for_each(|row| rows.retire(row, Night(night), 1));
-        }
-        assert_eq!(per_night(260), 4);
-        for row in (0..ROWS).map(|row| rows.row(row).unwrap()) {
-            let expected = (0..360).map(|night| if night < 100 { 0 } else { word });
-            assert!(row.words(Night(0), 360).eq(expected));
         }
     }
 }

@@ -11,6 +11,10 @@ use crate::refusal::Code;
 use crate::registry::{CAPACITIES, Key, Value};
 use crate::state::{Bounds, Shared, Writer};
 
+/// One partner may use one in this many of a raised capacity, as of its default. Part of the rules.
+const PARTNER_SHARE: usize = 16;
+const PARTNER_SHARE_OF_REFERENCES: usize = 4;
+
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Capacity {
     Hotels,
@@ -75,27 +79,27 @@ impl Bounds {
         match capacity {
             Capacity::Hotels => {
                 self.hotels = self.hotels.max(to);
-                raise(&mut shares.hotels, 16);
+                raise(&mut shares.hotels, PARTNER_SHARE);
             }
             Capacity::RoomTypes => {
                 self.room_types = self.room_types.max(to);
-                raise(&mut shares.room_types, 16);
+                raise(&mut shares.room_types, PARTNER_SHARE);
             }
             Capacity::RatePlans => {
                 self.rate_plans = self.rate_plans.max(to);
-                raise(&mut shares.rate_plans, 16);
+                raise(&mut shares.rate_plans, PARTNER_SHARE);
             }
             Capacity::DatedRules => {
                 raise(&mut self.overlay_nights, 1);
-                raise(&mut shares.overlay_nights, 16);
+                raise(&mut shares.overlay_nights, PARTNER_SHARE);
             }
             Capacity::Bookings => {
                 raise(&mut self.bookings, 1);
-                raise(&mut shares.bookings.organisation, 16);
+                raise(&mut shares.bookings.organisation, PARTNER_SHARE);
             }
             Capacity::References => {
                 raise(&mut self.references, 1);
-                raise(&mut self.references_of_partner, 4);
+                raise(&mut self.references_of_partner, PARTNER_SHARE_OF_REFERENCES);
             }
             Capacity::Guests => raise(&mut self.guests, 1),
             Capacity::Records | Capacity::Table(_) => raise(&mut self.registry_records, 1),
@@ -107,8 +111,7 @@ impl Shared {
     /// The value to which the log has raised a capacity; 0 if it has not.
     #[must_use]
     pub fn raised(&self, capacity: Capacity) -> u32 {
-        let record = self.registry().get(Key { table: CAPACITIES, id: capacity.id() });
-        record.and_then(|record| codec::decode(&record.value.bytes).ok()).unwrap_or(0)
+        self.registry().decoded(Key { table: CAPACITIES, id: capacity.id() }).unwrap_or(0)
     }
 
     /// How much of a capacity is in use.

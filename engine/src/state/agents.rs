@@ -7,7 +7,6 @@ use std::collections::HashMap;
 use std::collections::hash_map::Entry;
 
 use super::{Shared, Writer};
-use crate::codec;
 use crate::command::{Hold, Principal};
 use crate::hash::BuildFolded;
 use crate::hold::Terms;
@@ -51,9 +50,7 @@ impl Shared {
     /// The room-nights that one agent may hold in one hotel; 0 for no limit.
     #[must_use]
     pub fn agent_quota(&self) -> u32 {
-        let record = self.registry().get(AGENT_QUOTA);
-        let named = record.and_then(|record| codec::decode(&record.value.bytes).ok());
-        named.unwrap_or(AGENT_ROOM_NIGHTS_DEFAULT)
+        self.registry().decoded(AGENT_QUOTA).unwrap_or(AGENT_ROOM_NIGHTS_DEFAULT)
     }
 }
 

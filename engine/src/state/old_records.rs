@@ -36,7 +36,7 @@ impl Writer {
 
 impl Shared {
     fn count_at(&self, key: Key) -> u64 {
-        self.registry.get(key).and_then(|it| codec::decode(&it.value.bytes).ok()).unwrap_or(0)
+        self.registry.decoded(key).unwrap_or(0)
     }
 }
 

@@ -10,6 +10,7 @@ use std::sync::Arc;
 
 use super::{Shared, Writer};
 use crate::civil::LogTimeMs;
+use crate::codec;
 use crate::limits::FORGET_MAX;
 use crate::registry::{Key, Record, Value, Version, WITHHELD};
 use crate::storage::Table;
@@ -41,6 +42,11 @@ impl Registry {
     #[must_use]
     pub fn version(&self, key: Key) -> Option<Version> {
         self.records.look(&key, |record| record.version)
+    }
+
+    /// The value of a record that apply itself reads; `None` if there is none of this type.
+    pub(crate) fn decoded<T: codec::Decode<()>>(&self, key: Key) -> Option<T> {
+        codec::decode(&self.get(key)?.value.bytes).ok()
     }
 
     /// Whether these records have these versions between two transactions; `None` is no record.

@@ -115,7 +115,7 @@ impl Lanes {
             Class::Hold => &self.holds,
             Class::Booking => &self.bookings,
         };
-        if self.shared.sheds(class) && self.has_others() {
+        if self.shared.sheds(class) && self.are_others_at_work() {
             return Err(shed(class));
         }
         let (permit, waited) = lane.enter().await.ok_or_else(|| shed(class))?;
@@ -134,7 +134,7 @@ impl Lanes {
 
     /// Whether other requests are at work. The long requests of a few clients make timers late too,
     /// although nothing queues behind them.
-    fn has_others(&self) -> bool {
+    fn are_others_at_work(&self) -> bool {
         let lanes = [&self.reads, &self.long_reads, &self.holds, &self.bookings];
         lanes.into_iter().map(Lane::taken).sum::<usize>() >= SHED_OTHERS_MIN
     }

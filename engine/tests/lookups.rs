@@ -6,7 +6,7 @@ use std::sync::Arc;
 use holdfast_engine::booking::Sealed;
 use holdfast_engine::booking::ledger::{Kind, State, Step};
 use holdfast_engine::catalogue::HotelStatus::{Draft, Live, Pending, Suspended};
-use holdfast_engine::command::{Along, Archive, Modify, Pay, RecordStep, Transact};
+use holdfast_engine::command::{Along, Archive, Modify, Pay, Principal, RecordStep, Transact};
 use holdfast_engine::ids::{BookingId, HotelIx, WaitId};
 use holdfast_engine::lookup::Lookup;
 use holdfast_engine::stay::StayRequest;
@@ -140,4 +140,12 @@ fn a_booking_is_unsettled_until_its_capture_and_again_when_a_refund_is_due() {
     assert_eq!(world.reader.unsettled_bookings().count(), 0);
     world.run(cancel(id));
     assert!(world.reader.unsettled_bookings().eq([id]));
+}
+
+/// The archive's index stores them. The values are from xxHash's reference implementation.
+#[test]
+fn the_hashes_of_lookups_never_change() {
+    assert_eq!(Lookup::reference("HF-7K2M9Q").0, 0xc084_5d7d_b978_c9a1);
+    assert_eq!(Lookup::address(7).0, 0xfa25_2ff6_576b_72fa);
+    assert_eq!(Lookup::principal(Principal::Guest(7)).0, 0x9832_5882_bcbe_ef39);
 }

@@ -68,9 +68,17 @@ impl Writer {
         Some(self.bases.get(hotel, is_right, make))
     }
 
-    /// Makes terms that were just decoded share the copy of their hotel's other stays.
+    /// Makes terms that were just decoded share the copy of their hotel's other stays, and the
+    /// policies of their rate plans.
     pub(super) fn share_basis(&mut self, terms: &mut Arc<Terms>) {
         let Some(terms) = Arc::get_mut(terms) else { return };
+        for line in terms.lines.iter_mut() {
+            if let Some(Some(plan)) = self.shared.rate_plans.get(line.rate_plan.0).as_deref()
+                && plan.draft.policy == line.policy
+            {
+                line.policy = Arc::clone(&plan.draft.policy);
+            }
+        }
         let hotel = terms.hotel;
         if let Some(read) = &mut terms.basis {
             let own = Arc::clone(read);

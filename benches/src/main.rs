@@ -51,7 +51,8 @@ usage: bench [OPTION...] [NAME...]
             targets-single, targets-batches, targets-bookings, targets-availability, targets-flash
   lasting   the peak of single holds for 70 minutes, which fails on a miss; only where it is named
   scale     memory, requests, snapshots and starts up to 200,000 hotels and 10 million bookings, and reads with
-            learners; it needs 20 GiB of memory and 45 GB of disk, so only where it is named
+            learners; it needs 20 GiB of memory and 45 GB of disk, so only where it is named; or one of its groups:
+            scale-hotels, scale-bookings, scale-reads
   engine    holds a second in memory, on one core and on two
   parts     the engine part by part: cells alone, growth, retirement, a partner's writes
   admission rooms set aside and refused, on one core and on two
@@ -91,7 +92,7 @@ usage: bench [OPTION...] [NAME...]
   --released
             an optimised build of e0886f9d, for the row that compares with it
   --keep    a directory in which `scale` keeps its data, so that its next run need not load it
-  --minutes how long `lasting` runs [default: 70], and how long `scale` waits for a mirror [default: 3]";
+  --minutes how long `lasting` runs [default: 70], and how long `scale` waits for a mirror [default: 5]";
 
 /// Memory first, because it counts resident bytes.
 const FIGURES: &[&str] = &[
@@ -134,7 +135,9 @@ const NODE_FIGURES: &[&str] = if cfg!(feature = "node") {
         "targets-availability",
         "targets-flash",
         "lasting",
-        "scale",
+        "scale-hotels",
+        "scale-bookings",
+        "scale-reads",
     ]
 } else {
     &[]
@@ -144,7 +147,8 @@ const NODE_FIGURES: &[&str] = if cfg!(feature = "node") {
 const IN_PROCESS: &[&str] = &["durable", "feed", "cluster", "replay"];
 
 /// They need most of a machine's memory, or about an hour.
-const ONLY_IF_NAMED: [&str; 3] = ["drill", "lasting", "scale"];
+const ONLY_IF_NAMED: [&str; 5] =
+    ["drill", "lasting", "scale-hotels", "scale-bookings", "scale-reads"];
 
 /// Memory that the benchmarks of nodes reserve.
 #[cfg(feature = "node")]

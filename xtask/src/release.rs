@@ -60,8 +60,9 @@ pub fn bench(sh: &Shell, arguments: &[String]) -> Result<()> {
     install_redis_and_valkey(sh);
     install::unpacked(sh, "etcd-server", &["etcd"])?;
     let has = |option: &str| arguments.iter().any(|argument| argument == option);
+    let is_scale = arguments.iter().any(|argument| argument.starts_with("scale"));
     // Memory is kept once it was touched, or every time measures the hypervisor. `scale` counts it.
-    if !has("scale") {
+    if !is_scale {
         sh.set_var("MIMALLOC_PURGE_DELAY", "-1");
     }
     // With a binary that is named, no other is built.
@@ -72,7 +73,7 @@ pub fn bench(sh: &Shell, arguments: &[String]) -> Result<()> {
         arguments_with_builds.extend(["--beside".to_owned(), demo.display().to_string()]);
     }
     if !has("--released")
-        && (runs(arguments, "targets-batches") || has("scale"))
+        && (runs(arguments, "targets-batches") || has("scale") || has("scale-hotels"))
         && (may_build || sh.var_os("HOLDFAST_RELEASED_BUILD").is_some())
     {
         match soak::optimised_released_binary(sh) {

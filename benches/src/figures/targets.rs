@@ -52,10 +52,10 @@ pub fn run(
     let first = builds.first.as_ref().map_or_else(|| "the benchmark's own build".to_owned(), shown);
     let beside = builds.beside.as_ref().map(|path| format!("; after the bar: {}", shown(path)));
     aims::heading(format!("targets of {first}{}", beside.unwrap_or_default()));
-    let minutes = minutes.unwrap_or(if name == "scale" { 3 } else { 70 });
+    let minutes = minutes.unwrap_or(if name == "lasting" { 70 } else { 5 });
     let setup = Setup { scale, scratch, builds, minutes };
     match name {
-        "scale" => scale::run(&setup),
+        "scale-hotels" | "scale-bookings" | "scale-reads" => scale::run(&setup, name),
         "targets-single" => single::run(&setup),
         "targets-batches" => batches::holds(&setup),
         "targets-bookings" => batches::bookings(&setup),

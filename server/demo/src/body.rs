@@ -27,6 +27,13 @@ pub struct HotelBody {
     pub amenities: Vec<&'static str>,
     pub check_in_time: &'static str,
     pub check_out_time: &'static str,
+    #[serde(flatten)]
+    pub contact: Option<Contact>,
+}
+
+/// How guests reach a hotel, and its house rules.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+pub struct Contact {
     pub address: Text,
     pub phone: &'static str,
     pub email: &'static str,

@@ -22,7 +22,7 @@ mod texts;
 
 use jiff::civil::Date;
 
-use self::body::{AriLine, HotelBody, Text};
+use self::body::{AriLine, Contact, HotelBody, Text};
 use self::calendar::Calendar;
 use self::names::Namer;
 pub use self::prices::{PRICE_MAX, PRICE_MIN};
@@ -49,6 +49,7 @@ pub struct Demo {
     calendar: Calendar,
     spots: Vec<Spot>,
     sites: Vec<Site>,
+    has_contacts: bool,
 }
 
 /// The location of one hotel.
@@ -107,7 +108,14 @@ impl Demo {
                 Site { spot: at, lat, lon, property_type, stars, name }
             })
             .collect();
-        Self { settings, calendar: Calendar::new(settings.today, settings.nights), spots, sites }
+        let calendar = Calendar::new(settings.today, settings.nights);
+        Self { settings, calendar, spots, sites, has_contacts: true }
+    }
+
+    /// The same hotels without the fields that the release `e0886f9d` refuses.
+    #[must_use]
+    pub fn without_contacts(self) -> Self {
+        Self { has_contacts: false, ..self }
     }
 
     #[must_use]
@@ -163,16 +171,18 @@ impl Demo {
             check_in_time,
             check_out_time,
             // Nobody is reached at these.
-            address: Text {
-                th: format!("{count} ถนนตัวอย่าง {}", spot.place.name_th),
-                en: format!("{count} Example Road, {}", spot.place.name_en),
-            },
-            phone: "+66 0 000 0000",
-            email: "reception@hotel.example",
-            house_rules: Text {
-                th: "งดใช้เสียงหลัง 22:00 น.\nห้ามสูบบุหรี่และนำทุเรียนเข้าห้องพัก".to_owned(),
-                en: "Quiet after 22:00.\nNo smoking and no durian in the rooms.".to_owned(),
-            },
+            contact: self.has_contacts.then(|| Contact {
+                address: Text {
+                    th: format!("{count} ถนนตัวอย่าง {}", spot.place.name_th),
+                    en: format!("{count} Example Road, {}", spot.place.name_en),
+                },
+                phone: "+66 0 000 0000",
+                email: "reception@hotel.example",
+                house_rules: Text {
+                    th: "งดใช้เสียงหลัง 22:00 น.\nห้ามสูบบุหรี่และนำทุเรียนเข้าห้องพัก".to_owned(),
+                    en: "Quiet after 22:00.\nNo smoking and no durian in the rooms.".to_owned(),
+                },
+            }),
         };
         let climate = spot.climate;
         Some(Hotel { body, rooms, pricing, closed, climate, calendar: &self.calendar })

@@ -24,22 +24,20 @@ use crate::report::{Includes, medians, per_s, row, short, title};
 use crate::rounds::until_idle;
 use crate::stopwatch::now;
 
-/// Hotels of the demo, and bookings. `--quick` leaves out the last three.
-const SIZES: [(usize, usize); 6] = [
-    (2_000, 0),
-    (20_000, 0),
-    (2_000, 100_000),
-    (2_000, 1_000_000),
-    (200_000, 0),
-    (2_000, 10_000_000),
-];
+/// Hotels of the demo, and bookings.
+type Size = (usize, usize);
+
+/// `--quick` leaves out the last size of each curve.
+const OVER_HOTELS: [Size; 3] = [(2_000, 0), (20_000, 0), (200_000, 0)];
+const OVER_BOOKINGS: [Size; 3] = [(2_000, 100_000), (2_000, 1_000_000), (2_000, 10_000_000)];
 /// The size at which restarts are compared with the last release.
-const COMPARED: (usize, usize) = SIZES[1];
+const COMPARED: Size = OVER_HOTELS[1];
+/// So many bookings take the mirror about as long as the nights of one hotel.
+const BOOKINGS_LIKE_A_HOTEL: usize = 500;
 const SHARE_PERCENT: u64 = 20;
 
-pub fn run(setup: &Setup<'_>) -> anyhow::Result<()> {
-    title(
-        "scale",
+pub fn run(setup: &Setup<'_>, group: &str) -> anyhow::Result<()> {
+    title(group,
         Includes::Http,
         "One voter with the demo's hotels, loaded through the API. Requests are medians on one connection,
          and their ratios are to 2,000 hotels in alternating rounds. A restart follows a snapshot and a kill.",
@@ -47,9 +45,15 @@ pub fn run(setup: &Setup<'_>) -> anyhow::Result<()> {
     let home = setup.builds.kept_data.as_deref().unwrap_or(setup.scratch);
     let program = setup.builds.first.as_deref();
     println!("\n   the base of the ratios");
-    let (base, _) = snapshot_and_restart(loaded(program, &home.join("base"), SIZES[0])?)?;
+    let (base, _) = snapshot_and_restart(loaded(program, &home.join("base"), OVER_HOTELS[0])?)?;
     let of_base = Requests::of(&base)?;
-    for &size in &SIZES[..if setup.scale.quick { 3 } else { SIZES.len() }] {
+    let sizes = match group {
+        "scale-hotels" => OVER_HOTELS,
+        "scale-bookings" => OVER_BOOKINGS,
+        _ => return reads(base, &of_base, setup.scratch),
+    };
+    let mut mirrored_hotel = Duration::ZERO;
+    for &size in &sizes[..sizes.len() - usize::from(setup.scale.quick)] {
         println!("\n   {} hotels, {} bookings", size.0, size.1);
         let dir = home.join(format!("{}-{}", size.0, size.1));
         let node = loaded(program, &dir, size)?;
@@ -79,19 +83,19 @@ pub fn run(setup: &Setup<'_>) -> anyhow::Result<()> {
         } else {
             row("a new node", "SKIPPED", "there is no memory for a second one");
         }
-        resynchronise(node, setup)?;
+        resynchronise(node, size, &mut mirrored_hotel, setup)?;
         if setup.builds.kept_data.is_none() {
             std::fs::remove_dir_all(dir)?;
         }
     }
-    reads(base, &of_base, setup.scratch)
+    Ok(())
 }
 
 fn megabytes(bytes: f64) -> String {
     format!("{:.0} MB", bytes / 1e6)
 }
 
-fn loaded(program: Option<&Path>, dir: &Path, size: (usize, usize)) -> anyhow::Result<Node> {
+fn loaded(program: Option<&Path>, dir: &Path, size: Size) -> anyhow::Result<Node> {
     let node = Node::start(program, dir, "")?;
     data::hotels(&node, size.0)?;
     data::bookings(&node, size.1)?;
@@ -153,18 +157,31 @@ fn with_learners(
     ids.try_for_each(|id| voter.ops("DELETE", &format!("members/{id}"), "").map(drop))
 }
 
-/// Copies the whole state to an empty mirror.
-fn resynchronise(node: Node, setup: &Setup<'_>) -> anyhow::Result<()> {
+/// Copies the whole state to an empty mirror, unless the time for `each_hotel` at the size before
+/// shows that this would take too long.
+fn resynchronise(
+    node: Node,
+    size: Size,
+    each_hotel: &mut Duration,
+    setup: &Setup<'_>,
+) -> anyhow::Result<()> {
     const LABEL: &str = "the mirror's resynchronisation";
     if holdfast_postgres::installed().is_none() || setup.scale.quick {
         row(LABEL, "SKIPPED", "it needs PostgreSQL, and a run without --quick");
         return Ok(());
     }
+    let most = Duration::from_secs(60) * setup.minutes;
+    let hotels = u32::try_from(size.0 + size.1 / BOOKINGS_LIKE_A_HOTEL)?;
+    if *each_hotel * hotels > most {
+        let minutes = (*each_hotel * hotels).as_secs() / 60;
+        row(LABEL, "SKIPPED", &format!("an estimated {minutes} minutes; see --minutes"));
+        return Ok(());
+    }
     let postgres = Postgres::start_in(setup.scratch, "");
     let node = node.restart(&postgres.section())?;
     let start = now();
-    let most = Duration::from_secs(60) * setup.minutes;
     let is_done = wait(most, || Ok(node.ops("GET", "mirror", "")?["state"] == "following"))?;
+    *each_hotel = start.elapsed() / hotels;
     let memory = format!("highest memory {}", megabytes(node.peak_bytes()?));
     row(
         LABEL,

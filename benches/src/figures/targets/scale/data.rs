@@ -19,7 +19,9 @@ use crate::rounds::until_idle;
 pub fn hotels(node: &Node, hotels: usize) -> anyhow::Result<()> {
     let today = LogTimeMs(clock::wall_clock_ms()).night().plus(1).to_string().parse()?;
     let settings = Settings { seed: 1, hotels, today, nights: NIGHTS_DEFAULT };
-    let demo = Arc::new(Demo::new(settings.load_or_store(&node.dir)?));
+    let demo = Demo::new(settings.load_or_store(&node.dir)?);
+    let demo =
+        Arc::new(if node.dir.ends_with(super::RELEASED) { demo.without_contacts() } else { demo });
     tokio::runtime::Runtime::new()?.block_on(async {
         let limits = Limits { patience: Duration::from_secs(300), ..Limits::default() };
         let anonymous = Client::new(&format!("http://{}", node.child.address), limits)?;

@@ -1,4 +1,4 @@
-//! Prefetches what the next commands of an entry will touch.
+//! Prefetches what the next commands of an entry, or the next items of a batch, will touch.
 //!
 //! A hold touches a dozen places that nobody has touched for minutes, and waiting for one after
 //! another is most of its cost. So the places of several commands are prefetched together, in
@@ -7,14 +7,16 @@
 
 use std::sync::Arc;
 
-use super::Writer;
 use super::hotel_holds::HotelHolds;
 use super::keys::Key;
+use super::{Shared, Writer};
 use crate::catalogue::Tier;
 use crate::cold::Name;
 use crate::command::{Command, Principal, Verb};
 use crate::hold::Terms;
-use crate::ids::{HoldId, HotelIx, UserId};
+use crate::ids::{
+    HoldId, HotelId, HotelIx, RatePlanId, RatePlanIx, RoomTypeId, RoomTypeIx, UserId,
+};
 use crate::prefetch::{prefetch, prefetch_count, prefetch_lines};
 use crate::stay::Stay;
 
@@ -54,8 +56,7 @@ impl Writer {
     /// The first round: places that follow from the command alone.
     fn prefetch_named(&self, command: &Command) {
         if let Some(idempotency) = &command.idempotency {
-            self.shared.keys.prefetch(&Key(idempotency.key));
-            self.shared.cold.prefetch(Name::Key(idempotency.key));
+            self.shared.prefetch_answer(idempotency.key);
         }
         match &command.verb {
             Verb::Hold(hold) => {
@@ -67,11 +68,12 @@ impl Writer {
                 self.shared.prefetch_marks(hold.hotel, None);
                 self.bases.prefetch::<false>(hold.hotel);
                 for line in &hold.lines {
-                    self.shared.prefetch_marks(hold.hotel, Some((line.room_type, line.rate_plan)));
-                    self.prefetch_cells(line.room_type.0, hold.stay);
-                    self.prefetch_rates(line.rate_plan.0, hold.stay);
-                    self.shared.room_types.prefetch(line.room_type.0);
-                    self.shared.rate_plans.prefetch(line.rate_plan.0);
+                    self.shared.prefetch_line(
+                        hold.hotel,
+                        line.room_type,
+                        line.rate_plan,
+                        hold.stay,
+                    );
                 }
             }
             Verb::Confirm(confirm) => {
@@ -171,7 +173,7 @@ impl Writer {
             self.prefetch_hotel(terms.hotel);
             self.prefetch_usage(terms.principal);
             for line in &terms.lines {
-                self.prefetch_cells(line.room_type.0, terms.stay());
+                self.shared.prefetch_cells(line.room_type.0, terms.stay());
             }
         }
         for terms in &all {
@@ -190,20 +192,6 @@ impl Writer {
             holds.look(&id, |hold| prefetch_lines::<_, TERMS_LINES>(Arc::as_ptr(&hold.terms)));
         }
         ids.filter_map(|id| holds.look(&id, |hold| Arc::clone(&hold.terms))).collect()
-    }
-
-    fn prefetch_cells(&self, room_type: u32, stay: Stay) {
-        if let Some(row) = self.shared.cells.row(room_type) {
-            row.slot(stay.check_in).map(prefetch_one);
-            row.slot(stay.check_out).map(prefetch_one);
-        }
-    }
-
-    fn prefetch_rates(&self, rate_plan: u32, stay: Stay) {
-        if let Some(row) = self.shared.rates.row(rate_plan) {
-            row.slot(stay.check_in).map(prefetch_one);
-            row.slot(stay.check_out).map(prefetch_one);
-        }
     }
 
     /// Prefetches the cancellation policies of new holds, which share them, so that their reference
@@ -241,6 +229,64 @@ impl Writer {
     fn prefetch_usage(&self, principal: Principal) {
         if let Principal::Guest(guest) = principal {
             self.usage.prefetch(&UserId(guest));
+        }
+    }
+}
+
+impl Shared {
+    /// Prefetches what tells whether a key has an answer.
+    pub fn prefetch_answer(&self, key: u128) {
+        self.keys.prefetch(&Key(key));
+        self.cold.prefetch(Name::Key(key));
+    }
+
+    /// Prefetches what a door reads to price and admit these lines of holds.
+    pub fn prefetch_offers(
+        &self,
+        lines: impl Iterator<Item = (HotelId, RoomTypeId, RatePlanId, Stay)> + Clone,
+    ) {
+        for (hotel, room_type, rate_plan, _) in lines.clone() {
+            self.hotel_ids.prefetch(&hotel);
+            self.room_type_ids.prefetch(&room_type);
+            self.rate_plan_ids.prefetch(&rate_plan);
+        }
+        let guessed = lines.filter_map(|(hotel, room_type, rate_plan, stay)| {
+            let hotel = HotelIx(self.hotel_ids.guess(&hotel)?);
+            let room_type = RoomTypeIx(self.room_type_ids.guess(&room_type)?);
+            Some((hotel, room_type, RatePlanIx(self.rate_plan_ids.guess(&rate_plan)?), stay))
+        });
+        for (hotel, room_type, rate_plan, stay) in guessed.clone() {
+            self.hotels.prefetch(hotel.0);
+            self.prefetch_line(hotel, room_type, rate_plan, stay);
+        }
+        for (hotel, room_type, rate_plan, _) in guessed {
+            self.hotels.prefetch_record::<8>(hotel.0);
+            self.room_types.prefetch_record::<4>(room_type.0);
+            self.rate_plans.prefetch_record::<4>(rate_plan.0);
+        }
+    }
+
+    fn prefetch_line(
+        &self,
+        hotel: HotelIx,
+        room_type: RoomTypeIx,
+        rate_plan: RatePlanIx,
+        stay: Stay,
+    ) {
+        self.prefetch_marks(hotel, Some((room_type, rate_plan)));
+        self.prefetch_cells(room_type.0, stay);
+        if let Some(row) = self.rates.row(rate_plan.0) {
+            row.slot(stay.check_in).map(prefetch_one);
+            row.slot(stay.check_out).map(prefetch_one);
+        }
+        self.room_types.prefetch(room_type.0);
+        self.rate_plans.prefetch(rate_plan.0);
+    }
+
+    fn prefetch_cells(&self, room_type: u32, stay: Stay) {
+        if let Some(row) = self.cells.row(room_type) {
+            row.slot(stay.check_in).map(prefetch_one);
+            row.slot(stay.check_out).map(prefetch_one);
         }
     }
 }

@@ -28,6 +28,16 @@ impl Ids {
         self.index.find(tag(id), look)
     }
 
+    /// Prefetches the cache line that [`Self::find`] reads first.
+    pub(crate) fn prefetch(&self, id: &impl Hash) {
+        self.index.prefetch(tag(id));
+    }
+
+    /// The position that this id most likely has, without reading a record.
+    pub(crate) fn guess(&self, id: &impl Hash) -> Option<u32> {
+        self.index.prefetch_further(tag(id))
+    }
+
     /// Adds the position of a new record. Writer only.
     pub(crate) fn add(&self, id: &impl Hash, at: u32) {
         self.index.insert(&mut lock(&self.growth), tag(id), at);

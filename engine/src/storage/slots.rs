@@ -8,7 +8,7 @@ use std::sync::{Arc, OnceLock};
 use arc_swap::{ArcSwapOption, Guard};
 
 use super::{Aside, Marked};
-use crate::prefetch::{prefetch, prefetch_lines};
+use crate::prefetch::{prefetch, prefetch_count, prefetch_lines};
 use crate::sync::AtomicU32;
 
 const SEGMENT: usize = 4_096;
@@ -57,6 +57,7 @@ impl<T> Slots<T> {
     /// Prefetches the record. Its slot must have been prefetched before.
     pub(crate) fn prefetch_record<const LINES: usize>(&self, at: u32) {
         if let Some(record) = self.get(at).as_deref().and_then(Option::as_ref) {
+            prefetch_count(record);
             prefetch_lines::<_, LINES>(Arc::as_ptr(record));
         }
     }

@@ -12,16 +12,17 @@ use holdfast_api_types::language::Language;
 use holdfast_api_types::problem::Problem;
 use holdfast_api_types::to_json::ToJson;
 use holdfast_engine::Idempotency;
+use holdfast_engine::codec::Encode;
 use holdfast_marketplace::permissions::Operation;
 use holdfast_marketplace::{Done, OnBehalfOf, clock, origin};
 use holdfast_telemetry::refusals::{Caller, Refused};
-use http::{HeaderValue, Method, StatusCode, Uri, header};
+use http::{HeaderValue, Method, StatusCode, header};
 use serde::de::DeserializeOwned;
 
 use crate::arrival::Arrival;
 use crate::auth::Principal;
 use crate::confirmed::rests_on_state;
-use crate::idempotency::IdempotencyKey;
+use crate::idempotency::ScopedKey;
 use crate::lanes::Class;
 use crate::limits::BATCH_BODY_BYTES_MAX;
 use crate::middleware::mark;
@@ -42,7 +43,7 @@ pub type UseCase<D, M> = for<'a> fn(
 ) -> BoxFuture<'a, Vec<Result<Done<M>, Problem>>>;
 
 /// The key and the body of an item, or why it is refused already.
-pub type KeyedItem<T> = Result<(IdempotencyKey, T), Problem>;
+pub type KeyedItem<T> = Result<(ScopedKey, T), Problem>;
 
 /// A request with many items.
 pub struct Batch<'a> {
@@ -75,7 +76,6 @@ impl<'a> Batch<'a> {
 
         let class = Class::of(&Method::POST, single.path());
         let who = Who::from(principal);
-        let uri = Uri::from_static(single.path());
         let mut rate_headers = RateHeaders::default();
         let mut exceeded: Option<Problem> = None;
         let mut items = Vec::with_capacity(parsed.len());
@@ -84,10 +84,19 @@ impl<'a> Batch<'a> {
                 (rate_headers, exceeded) = state.rates.admit(class, address, || who);
             }
             items.push(exceeded.clone().map_or(item, Err).and_then(|item| {
-                Ok((IdempotencyKey::of_item(item.key.as_deref(), &uri, state)?, item.body))
+                let key = item.key.as_deref();
+                Ok((ScopedKey::of_item(key, single.path(), principal, state.reader())?, item.body))
             }));
         }
         Ok((Self { state, principal, operation, language, form, rate_headers }, items))
+    }
+
+    /// The digests for an item's command, from the `meaning` of its validated draft.
+    pub fn bind(&self, key: ScopedKey, meaning: &impl Encode) -> Idempotency {
+        let reader = self.state.reader();
+        let bound = key.bind(Some(reader), self.state.sealer(), self.principal, meaning);
+        reader.prefetch_answer(bound.key);
+        bound
     }
 
     /// Runs the use case for the valid items. In a cluster, those that this node refuses because of

@@ -97,11 +97,44 @@ impl IdempotencyKey {
         Ok(Self { key, method: http::Method::POST, uri, reader: None })
     }
 
-    /// The key of an item in a batch, which is that of a single POST to `uri`.
+    /// The digests for a command, from this caller and the `meaning` of the request: the validated
+    /// draft, never the body itself.
+    pub fn bind(
+        &self,
+        sealer: &Sealer,
+        principal: &Principal,
+        meaning: &impl Encode,
+    ) -> Idempotency {
+        let key = ScopedKey::of(principal, &self.method, self.uri.path(), self.key.as_bytes());
+        key.bind(self.reader.as_ref(), sealer, principal, meaning)
+    }
+}
+
+/// The digest of a client's key with its caller and its route.
+#[derive(Debug, Clone, Copy)]
+pub struct ScopedKey(u128);
+
+impl ScopedKey {
+    fn of(principal: &Principal, method: &http::Method, path: &str, key: &[u8]) -> Self {
+        // A clerk must not get the stored answers of other hotels.
+        let org = principal.org.filter(|_| principal.assignment.is_none());
+        let scope = org.map_or(principal.user.0, |org| org.0);
+        let mut hasher = blake3::Hasher::new();
+        hasher.update(&scope.to_be_bytes());
+        let texts = [principal.role.name(), method.as_str(), path].map(str::as_bytes);
+        for part in texts.into_iter().chain([key]) {
+            hasher.update(&(part.len() as u64).to_be_bytes());
+            hasher.update(part);
+        }
+        Self(first_128(&hasher.finalize()))
+    }
+
+    /// The key of an item in a batch, which is that of a single POST to `path`.
     pub(crate) fn of_item(
         key: Option<&str>,
-        uri: &http::Uri,
-        state: &AppState,
+        path: &str,
+        principal: &Principal,
+        reader: &Reader,
     ) -> Result<Self, Problem> {
         let refused = |code: &str| {
             let detail = message!(
@@ -111,42 +144,30 @@ impl IdempotencyKey {
             Problem::bad_request(code, detail)
         };
         // A header has no spaces around its value.
-        let key = key.ok_or_else(|| refused("idempotency.missing"))?.trim_matches(' ');
-        let key = HeaderValue::from_str(key).ok().filter(|key| is_valid(key.as_bytes()));
-        Ok(Self {
-            key: key.ok_or_else(|| refused("idempotency.invalid"))?,
-            method: http::Method::POST,
-            uri: uri.clone(),
-            reader: Some(state.reader().clone()),
-        })
+        let key = key.ok_or_else(|| refused("idempotency.missing"))?.trim_matches(' ').as_bytes();
+        if !is_valid(key) {
+            return Err(refused("idempotency.invalid"));
+        }
+        let key = Self::of(principal, &http::Method::POST, path, key);
+        reader.prefetch_answer(key.0);
+        Ok(key)
     }
 
-    /// The digests for a command, from this caller and the `meaning` of the request: the validated
-    /// draft, never the body itself.
-    pub fn bind(
-        &self,
+    /// See [`IdempotencyKey::bind`].
+    pub(crate) fn bind(
+        self,
+        reader: Option<&Reader>,
         sealer: &Sealer,
         principal: &Principal,
         meaning: &impl Encode,
     ) -> Idempotency {
-        // A clerk must not get the stored answers of other hotels.
-        let org = principal.org.filter(|_| principal.assignment.is_none());
-        let scope = org.map_or(principal.user.0, |org| org.0);
-        let role = principal.role.name();
-        let mut hasher = blake3::Hasher::new();
-        hasher.update(&scope.to_be_bytes());
-        let texts = [role, self.method.as_str(), self.uri.path()].map(str::as_bytes);
-        for part in texts.into_iter().chain([self.key.as_bytes()]) {
-            hasher.update(&(part.len() as u64).to_be_bytes());
-            hasher.update(part);
-        }
-        let key = first_128(&hasher.finalize());
+        let key = self.0;
         // The release `8da6aff` stored answers under the whole digest. Its fingerprints cannot be
         // computed any more, so the key alone decides.
-        if let Some(stored) = self.reader.as_ref().and_then(|reader| reader.stored(key)) {
+        if let Some(stored) = reader.and_then(|reader| reader.stored(key)) {
             return Idempotency { key, fingerprint: stored.fingerprint };
         }
-        if self.reader.as_ref().is_some_and(|reader| reader.cold_block(Name::Key(key)).is_some()) {
+        if reader.is_some_and(|reader| reader.cold_block(Name::Key(key)).is_some()) {
             return Idempotency { key, fingerprint: Idempotency::ANY_REQUEST };
         }
         // It is stored for a day, possibly after the guest's data was erased, so it is keyed:

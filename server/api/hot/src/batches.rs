@@ -42,7 +42,7 @@ pub async fn holds(
     for item in items {
         checked.push(item.and_then(|(key, body)| {
             let draft = body.check()?;
-            let idempotency = key.bind(state.sealer(), &principal, &draft.meaning());
+            let idempotency = batch.bind(key, &draft.meaning());
             Ok((draft, idempotency))
         }));
     }
@@ -88,7 +88,7 @@ pub async fn bookings(
     for item in items {
         checked.push(item.and_then(|(key, body)| {
             let draft = crate::bookings::check(&body, batch.language)?;
-            let idempotency = key.bind(state.sealer(), &principal, &draft.meaning());
+            let idempotency = batch.bind(key, &draft.meaning());
             Ok((draft, idempotency))
         }));
     }

@@ -6,6 +6,7 @@
 
 use std::collections::HashSet;
 
+use foldhash::fast::RandomState;
 use holdfast_api_types::error::Error;
 use holdfast_engine::{Command, Ticket};
 use holdfast_replication::{AppliedMany, SubmitError};
@@ -38,7 +39,7 @@ pub(crate) fn waves<T>(items: &[T], most: usize, key: fn(&T) -> u128) -> Vec<Vec
     let mut waves = Vec::new();
     let mut left: Vec<_> = items.iter().enumerate().collect();
     while !left.is_empty() {
-        let mut keys = HashSet::with_capacity(left.len());
+        let mut keys = HashSet::with_capacity_and_hasher(left.len(), RandomState::default());
         let (wave, later): (Vec<_>, Vec<_>) =
             left.into_iter().partition(|&(_, item)| keys.len() < most && keys.insert(key(item)));
         waves.push(wave);

@@ -1,7 +1,7 @@
 //! Holds: create, extend, release.
 
 mod agent_quota;
-mod batch;
+pub(crate) mod batch;
 mod nearest;
 pub mod preview;
 mod request;
@@ -38,7 +38,7 @@ impl OnBehalfOf<'_> {
         let applied = match app.begin(key) {
             Ok(Begun::Stored(applied)) => applied,
             Ok(Begun::First(_claim)) => {
-                let request = self.resolve(draft)?;
+                let request = self.resolve(draft, self.app.now_ms())?;
                 stages::enter(Stage::Admission);
                 let ticket = match request.admit(app, key).await {
                     Ok(ticket) => ticket,
@@ -66,7 +66,7 @@ impl OnBehalfOf<'_> {
         if !needs_more {
             return error;
         }
-        match self.resolve(draft) {
+        match self.resolve(draft, self.app.now_ms()) {
             Ok(request) => request.explain(self.app, error),
             Err(_) => error,
         }

@@ -6,6 +6,7 @@ use std::collections::hash_map::Entry;
 use std::collections::{HashMap, HashSet};
 use std::sync::Arc;
 
+use foldhash::fast::RandomState;
 use holdfast_api_types::error::{Error, KeyError, Unavailable};
 use holdfast_engine::limits::KEY_MS_KEPT;
 use holdfast_engine::state::keys::Stored;
@@ -24,8 +25,8 @@ pub struct InFlight {
 /// One lock serves both tables: they are small, and a request changes them together.
 #[derive(Default)]
 struct Running {
-    keys: HashSet<u128>,
-    of_owners: HashMap<Owner, usize>,
+    keys: HashSet<u128, RandomState>,
+    of_owners: HashMap<Owner, usize, RandomState>,
 }
 
 /// How many keys one principal may have in flight.

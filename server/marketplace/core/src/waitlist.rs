@@ -23,7 +23,7 @@ impl OnBehalfOf<'_> {
         key: Idempotency,
     ) -> Result<Done<Arc<Entry>>, Error> {
         let join = || {
-            let request = self.resolve(draft)?;
+            let request = self.resolve(draft, self.app.now_ms())?;
             let id = WaitId(self.app.mint(request.hotel.id.group()));
             Ok::<_, Error>(Verb::JoinWaitlist(JoinWaitlist { id, wish: request.hold }))
         };

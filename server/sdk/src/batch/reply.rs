@@ -16,7 +16,9 @@ pub fn parse<T: DeserializeOwned>(
     count: usize,
 ) -> Result<impl Iterator<Item = Result<T, Failure>> + use<T>, Failure> {
     let unreadable = |reason: String| Failure::permanent(ErrorKind::OutcomeUnknown, reason);
-    let reply: Reply<T> = serde_json::from_slice(json)
+    // One check of the whole is faster than one of each string.
+    let json = str::from_utf8(json).map_err(|error| unreadable(error.to_string()))?;
+    let reply: Reply<T> = serde_json::from_str(json)
         .map_err(|error| unreadable(format!("the reply is not the JSON expected: {error}")))?;
     if reply.items.len() != count {
         return Err(unreadable(format!("{} results for {count} items", reply.items.len())));

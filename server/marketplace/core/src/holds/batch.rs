@@ -7,6 +7,7 @@ use futures_util::future::{join, join_all};
 use holdfast_api_types::error::Error;
 use holdfast_api_types::hold::draft::HoldDraft;
 use holdfast_engine::admission::Admission;
+use holdfast_engine::civil::LogTimeMs;
 use holdfast_engine::{Command, Idempotency, Verb};
 
 use super::request::HoldRequest;
@@ -35,13 +36,15 @@ impl OnBehalfOf<'_> {
 
     async fn hold_wave(self, wave: Vec<Numbered<'_>>, results: &mut Results<Done<Held>>) {
         let app = self.app;
+        let now = app.now_ms();
+        prefetch(app, wave.iter().map(|(_, item)| item.0));
         let mut alone = Vec::new();
         // Pricing prefetches what admission reads.
         let mut priced = Vec::with_capacity(wave.len());
         for item in wave {
             let (draft, key) = *item.1;
             if let Ok(Begun::First(claim)) = app.begin(key)
-                && let Ok(request) = self.resolve(draft)
+                && let Ok(request) = self.resolve(draft, now)
             {
                 priced.push((item, claim, request));
             } else {
@@ -54,7 +57,7 @@ impl OnBehalfOf<'_> {
         let mut claims = Vec::with_capacity(priced.len());
         for (item, claim, request) in priced {
             let (_, key) = *item.1;
-            if request.join_round(app, key, &mut round) {
+            if request.join_round(app, key, now, &mut round) {
                 admitted.push(item);
                 claims.push(claim);
             } else {
@@ -85,15 +88,29 @@ impl OnBehalfOf<'_> {
     }
 }
 
+/// Loads the records and prices of all drafts at once, instead of waiting for one after another.
+pub(crate) fn prefetch<'a>(app: &App, drafts: impl Iterator<Item = &'a HoldDraft> + Clone) {
+    app.reader().prefetch_offers(drafts.flat_map(|draft| {
+        let lines = draft.lines.iter();
+        lines.filter_map(|line| Some((draft.hotel?, line.room_type?, line.rate_plan?, draft.stay)))
+    }));
+}
+
 impl HoldRequest {
     /// Adds the command to a round if admission has its rooms at once; otherwise returns `false`.
-    pub fn join_round(self, app: &App, key: Idempotency, round: &mut Round) -> bool {
+    pub fn join_round(
+        self,
+        app: &App,
+        key: Idempotency,
+        now: LogTimeMs,
+        round: &mut Round,
+    ) -> bool {
         let hold = self.hold;
         // Admission knows nothing about the rooms in a block.
         let ticket = if hold.block.is_some() {
             None
         } else {
-            let admission = app.reader().admit(hold.hotel, hold.demand(), app.now_ms());
+            let admission = app.reader().admit(hold.hotel, hold.demand(), now);
             let Admission::Admitted(ticket) = admission else { return false };
             Some(ticket)
         };

@@ -14,6 +14,7 @@ use holdfast_api_types::hold::draft::{HoldDraft, LineDraft, NamedBlock};
 use holdfast_api_types::money::Expected;
 use holdfast_engine::admission::{Admission, Demand, Ticket};
 use holdfast_engine::catalogue::{Hotel, HotelStatus, RatePlan};
+use holdfast_engine::civil::LogTimeMs;
 use holdfast_engine::command::{Hold, HoldLine};
 use holdfast_engine::hold::Sale;
 use holdfast_engine::ids::HoldId;
@@ -40,7 +41,7 @@ pub(crate) struct HoldRequest {
 impl OnBehalfOf<'_> {
     /// Resolves every id and quotes every line. Refuses unknown ids, objects that the caller may not
     /// hold, and dates against the hotel's restrictions.
-    pub(crate) fn resolve(self, draft: &HoldDraft) -> Result<HoldRequest, Error> {
+    pub(crate) fn resolve(self, draft: &HoldDraft, now: LogTimeMs) -> Result<HoldRequest, Error> {
         let app = self.app;
         let reader = app.reader();
         let sale = draft.sale.clone().unless_usual(self.acting());
@@ -57,7 +58,7 @@ impl OnBehalfOf<'_> {
             check_offered(app, line, position)?;
             rate_plans.push(rate_plan_of(app, &hotel, line, position)?);
         }
-        stay::check_dates(reader, &hotel, draft.stay, app.now_ms())
+        stay::check_dates(reader, &hotel, draft.stay, now)
             .map_err(|refused| Error::judged(refused, reader))?;
         // A text that is no id gets the log's answer to an unknown block.
         let unknown = || Error::judged(Code::NotFound.into(), reader);

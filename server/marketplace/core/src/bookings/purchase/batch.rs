@@ -10,6 +10,7 @@ use futures_util::future::{join, join_all};
 use holdfast_api_types::error::Error;
 use holdfast_engine::booking::Payment;
 use holdfast_engine::catalogue::Hotel;
+use holdfast_engine::civil::LogTimeMs;
 use holdfast_engine::command::DeclinePayment;
 use holdfast_engine::hold::Status;
 use holdfast_engine::ids::HoldId;
@@ -18,6 +19,7 @@ use holdfast_engine::{Command, Outcome, Verb};
 use super::{Method, Purchase, PurchaseOutcome, name, unknown_if_temporary, void_if_expired};
 use crate::app::{App, Applied, Done};
 use crate::batch::{Results, Round, in_order, waves};
+use crate::holds::batch::prefetch;
 use crate::holds::expected_in;
 use crate::idempotency::{Begun, Claim};
 use crate::payments::{Authorisation, Charge, PaymentProvider};
@@ -69,8 +71,10 @@ pub async fn purchase_all(purchases: &[Purchase<'_>]) -> Vec<Result<Done<Purchas
         let mut round = Round::with_capacity(2 * wave.len());
         let mut members = Vec::with_capacity(wave.len());
         let mut alone = Vec::new();
+        let now = by.app.now_ms();
+        prefetch(by.app, wave.iter().filter_map(|(_, purchase)| purchase.draft.stay.as_deref()));
         for (position, purchase) in wave {
-            match Member::join(position, purchase, &mut round) {
+            match Member::join(position, purchase, now, &mut round) {
                 Some(member) => members.push(member),
                 None => alone.push(Leaver { position, purchase, next: Next::Everything }),
             }
@@ -191,7 +195,12 @@ async fn finish_all(leavers: Vec<Leaver<'_>>) -> Results<Done<PurchaseOutcome>> 
 impl<'a> Member<'a> {
     /// Adds the commands of a purchase to the first round, if it is new, pays through a provider,
     /// and has its rooms at once.
-    fn join(position: usize, purchase: &'a Purchase<'a>, round: &mut Round) -> Option<Self> {
+    fn join(
+        position: usize,
+        purchase: &'a Purchase<'a>,
+        now: LogTimeMs,
+        round: &mut Round,
+    ) -> Option<Self> {
         let Purchase { by, draft, idempotency } = *purchase;
         let Ok(Method::Provider(provider)) = purchase.method() else { return None };
         let Ok(Begun::First(claim)) = by.app.begin(idempotency) else { return None };
@@ -199,11 +208,11 @@ impl<'a> Member<'a> {
             return None;
         }
         let (hold, hotel, expected_total) = if let Some(stay) = &draft.stay {
-            let request = by.resolve(stay).ok()?;
+            let request = by.resolve(stay, now).ok()?;
             let hold = request.hold.id;
             let hotel = Arc::clone(&request.hotel);
             if !provider.takes(hotel.draft.currency)
-                || !request.join_round(by.app, purchase.hold_key(), round)
+                || !request.join_round(by.app, purchase.hold_key(), now, round)
             {
                 return None;
             }
@@ -211,7 +220,7 @@ impl<'a> Member<'a> {
         } else {
             let (hold, hotel) = by.visible_hold(draft.hold).ok()?;
             let currency = hold.terms.currency;
-            let is_active = matches!(hold.status_at(by.app.now_ms()), Status::Active);
+            let is_active = matches!(hold.status_at(now), Status::Active);
             if !is_active || !provider.takes(currency) {
                 return None;
             }

@@ -10,6 +10,7 @@ use std::collections::BTreeMap;
 use std::hash::Hash;
 use std::sync::Arc;
 
+use super::area::{Area, distance_m};
 use crate::catalogue::{Hotel, HotelStatus, Offering, TaxProfile};
 use crate::ids::{HotelId, HotelIx};
 use crate::money::Currency;
@@ -21,28 +22,16 @@ const PER_DEGREE: i32 = 10;
 /// Micro-degrees of one grid square.
 const SQUARE_E6: i32 = 1_000_000 / PER_DEGREE;
 /// The same of the fine grid, which keeps a few streets of a dense city cheap.
-const FINE_E6: i32 = SQUARE_E6 / 10;
+const FINE_E6: i32 = SQUARE_E6 / FINE_PER_SIDE as i32;
+const FINE_PER_SIDE: i16 = 10;
 /// Most fine squares that one search looks up.
 const FINE_SQUARES_MAX: i64 = 64;
 /// Most grid squares that one search looks up. For a larger area it takes all hotels.
 const SQUARES_MAX: i64 = 4_096;
+/// A square with more chunks than this is dense.
+const SPARSE_CHUNKS: usize = 4;
 /// Hotels of one chunk: about 20 KB with ten offerings each.
 const CHUNK: usize = 64;
-/// Upper bound for the micro-degrees of latitude in ten metres (90).
-const E6_PER_10_M_MOST: u64 = 91;
-/// Mean radius of the earth in metres (IUGG R₁).
-const EARTH_M: f64 = 6_371_008.8;
-
-/// The area of a search.
-#[derive(Debug, Clone, Copy, PartialEq)]
-pub enum Area {
-    /// Province code of DOPA, the Thai Department of Provincial Administration.
-    Province(u8),
-    /// Micro-degrees, inclusive; `west ≤ east`, `south ≤ north`.
-    Box { west: i32, south: i32, east: i32, north: i32 },
-    /// Within `radius_m` metres of a point.
-    Circle { lat_e6: i32, lon_e6: i32, radius_m: u32 },
-}
 
 /// What a search needs to know of a hotel before it reads its calendars.
 #[derive(Debug, Clone, Copy)]
@@ -91,6 +80,8 @@ pub struct Chunk {
     offerings: Vec<Offering>,
     /// The lowest and the highest position of its hotels.
     hotels: Option<(HotelIx, HotelIx)>,
+    /// The south, north, west and east of its hotels, in micro-degrees.
+    extent: Option<[i32; 4]>,
 }
 
 pub(super) type List = Arc<Vec<Arc<Chunk>>>;
@@ -120,13 +111,13 @@ impl Chunk {
         self.entries.len()
     }
 
-    /// Orders the chunks of a circle by the distance of their square, and otherwise shuffles them.
+    /// Orders the chunks of a circle by the nearest point of their extent, and otherwise shuffles them.
     pub(super) fn turn(&self, area: Area) -> Option<(u32, u32)> {
         let first = self.entries.first()?;
-        let middle = |e6: i32| e6 - e6.rem_euclid(SQUARE_E6) + SQUARE_E6 / 2;
+        let [south, north, west, east] = self.extent?;
         let distance = match area {
             Area::Circle { lat_e6, lon_e6, .. } => {
-                distance_m((lat_e6, lon_e6), (middle(first.lat_e6), middle(first.lon_e6)))
+                distance_m((lat_e6, lon_e6), (lat_e6.clamp(south, north), lon_e6.clamp(west, east)))
             }
             _ => 0,
         };
@@ -146,6 +137,9 @@ impl Chunk {
         let at = entry.hotel;
         let (first, last) = self.hotels.unwrap_or((at, at));
         self.hotels = Some((HotelIx(first.0.min(at.0)), HotelIx(last.0.max(at.0))));
+        let Entry { lat_e6: lat, lon_e6: lon, .. } = entry;
+        let [south, north, west, east] = self.extent.unwrap_or([lat, lat, lon, lon]);
+        self.extent = Some([south.min(lat), north.max(lat), west.min(lon), east.max(lon)]);
     }
 
     /// A copy to publish, without spare capacity.
@@ -237,6 +231,39 @@ impl Places {
             _ => provinces.values().cloned().collect(),
         }
     }
+
+    /// Like [`Self::near`]. If a circle has more than `most` hotels, its dense squares are divided
+    /// into fine ones, so that a budget can take the nearest streets.
+    pub(super) fn for_budget(&self, area: Area, most: usize) -> Vec<List> {
+        let lists = self.near(area);
+        if !matches!(area, Area::Circle { .. }) || count_hotels(&lists) <= most {
+            return lists;
+        }
+        let fine = self.fine_squares.pin();
+        let mut divided = Vec::new();
+        for list in lists {
+            let Some((lat, lon)) = dense_square(&list) else {
+                divided.push(list);
+                continue;
+            };
+            let within = |at: i16| at * FINE_PER_SIDE..(at + 1) * FINE_PER_SIDE;
+            let squares = within(lat).flat_map(|lat| within(lon).map(move |lon| (lat, lon)));
+            divided.extend(squares.filter_map(|square| fine.get(&square)).cloned());
+        }
+        divided
+    }
+}
+
+pub(super) fn count_hotels(lists: &[List]) -> usize {
+    lists.iter().flat_map(|list| list.iter()).map(|chunk| chunk.len()).sum()
+}
+
+/// The grid square of a list that is dense and lies in more than one fine square.
+fn dense_square(list: &List) -> Option<(i16, i16)> {
+    let first = list.get(SPARSE_CHUNKS)?.entries.first()?;
+    let of = |entry: &Entry, side| square(entry.lat_e6, entry.lon_e6, side);
+    let mut entries = list.iter().flat_map(|chunk| &chunk.entries);
+    entries.any(|entry| of(entry, FINE_E6) != of(first, FINE_E6)).then(|| of(first, SQUARE_E6))
 }
 
 fn relist<K: Eq + Hash>(
@@ -309,93 +336,4 @@ fn rewrite<K: Eq + Hash>(
 #[allow(clippy::cast_possible_truncation)] // ±180 degrees are ±18,000 fine squares.
 fn square(lat_e6: i32, lon_e6: i32, side_e6: i32) -> (i16, i16) {
     (lat_e6.div_euclid(side_e6) as i16, lon_e6.div_euclid(side_e6) as i16)
-}
-
-impl Area {
-    /// West, south, east, north in micro-degrees. A circle that contains a pole or crosses the date
-    /// line is cut off.
-    #[must_use]
-    #[allow(clippy::cast_possible_truncation)] // Clamped to the globe before the cast.
-    pub fn bounds(self) -> (i32, i32, i32, i32) {
-        match self {
-            Self::Province(_) => (-180_000_000, -90_000_000, 180_000_000, 90_000_000),
-            Self::Box { west, south, east, north } => (west, south, east, north),
-            Self::Circle { lat_e6, lon_e6, radius_m } => {
-                let (lat, lon) = (f64::from(lat_e6) / 1e6, f64::from(lon_e6) / 1e6);
-                // Distances are rounded down to metres.
-                let lat_span = ((f64::from(radius_m) + 2.0) / EARTH_M).to_degrees();
-                let shrink = lat.to_radians().cos().max(0.01);
-                let lon_span = lat_span / shrink;
-                let e6 = |degrees: f64, most: f64| (degrees.clamp(-most, most) * 1e6) as i32;
-                (
-                    e6(lon - lon_span, 180.0),
-                    e6(lat - lat_span, 90.0),
-                    e6(lon + lon_span, 180.0),
-                    e6(lat + lat_span, 90.0),
-                )
-            }
-        }
-    }
-
-    /// `None` if a point lies outside the area. Otherwise its distance in metres from the centre,
-    /// if the area has one.
-    #[must_use]
-    pub fn contains(self, province: u8, lat_e6: i32, lon_e6: i32) -> Option<Option<u32>> {
-        match self {
-            Self::Province(code) => (code == province).then_some(None),
-            Self::Box { west, south, east, north } => {
-                let inside = (south..=north).contains(&lat_e6) && (west..=east).contains(&lon_e6);
-                inside.then_some(None)
-            }
-            Self::Circle { lat_e6: lat, lon_e6: lon, radius_m } => {
-                // Most hotels that the grid squares add to the circle lie north or south of it.
-                // Excluding them first saves the sines.
-                let north = i64::from(lat_e6).abs_diff(i64::from(lat));
-                if north / E6_PER_10_M_MOST > u64::from(radius_m) / 10 {
-                    return None;
-                }
-                let distance = distance_m((lat, lon), (lat_e6, lon_e6));
-                (distance <= radius_m).then_some(Some(distance))
-            }
-        }
-    }
-}
-
-/// Great-circle distance (haversine) in metres; points are latitude and longitude in micro-degrees.
-#[must_use]
-#[allow(clippy::cast_possible_truncation, clippy::cast_sign_loss)] // At most 20,015,115 m.
-pub fn distance_m(a: (i32, i32), b: (i32, i32)) -> u32 {
-    let radians = |e6: i32| (f64::from(e6) / 1e6).to_radians();
-    let (lat_a, lat_b) = (radians(a.0), radians(b.0));
-    let half_lat = ((lat_b - lat_a) / 2.0).sin();
-    let half_lon = ((radians(b.1) - radians(a.1)) / 2.0).sin();
-    let chord = half_lat * half_lat + lat_a.cos() * lat_b.cos() * half_lon * half_lon;
-    (2.0 * EARTH_M * chord.sqrt().clamp(0.0, 1.0).asin()) as u32
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn bangkok_to_chiang_mai_is_about_580_km() {
-        let distance = distance_m((13_756_331, 100_501_765), (18_787_747, 98_993_128));
-        assert!((575_000..595_000).contains(&distance), "{distance}");
-        assert_eq!(distance_m((13_756_331, 100_501_765), (13_756_331, 100_501_765)), 0);
-    }
-
-    #[test]
-    fn a_circle_lies_within_its_bounds() {
-        let area = Area::Circle { lat_e6: 7_880_000, lon_e6: 98_390_000, radius_m: 25_000 };
-        let (west, south, east, north) = area.bounds();
-        for (lat, lon) in [
-            (south + 10, 98_390_000),
-            (7_880_000, west + 10),
-            (7_880_000, east - 10),
-            (north - 10, 98_390_000),
-        ] {
-            let distance = distance_m((7_880_000, 98_390_000), (lat, lon));
-            assert!((24_900..=25_010).contains(&distance), "{distance}");
-        }
-    }
 }

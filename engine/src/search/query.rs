@@ -19,8 +19,9 @@ use compare::Scale;
 pub use named::Named;
 pub use question::{Filters, Found, Query, Sort};
 
+use super::Area;
 use super::page::{Best, Page};
-use super::places::{Area, Chunk, Entry, Sale};
+use super::places::{Chunk, Entry, Sale, count_hotels};
 use crate::catalogue::{Guests, Hotel, Offering};
 use crate::ids::RoomTypeIx;
 use crate::inventory::{Cell, Span};
@@ -46,7 +47,7 @@ impl Reader {
     pub fn search_by(&self, query: &Query, comparison: Comparison<'_>, most: usize) -> Page {
         self.answer(query, comparison, |asked| {
             let nights = self.summaries_for(asked);
-            let lists = self.shared.places.near(query.area);
+            let lists = self.shared.places.for_budget(query.area, most);
             let (chunks, is_partial) = asked.within_budget(&lists, most);
             let ranked = nights.and_then(|nights| self.look_by_rank(asked, &chunks, &nights));
             ranked.unwrap_or_else(|| self.look_at_all(asked, &chunks)).page(is_partial)
@@ -57,9 +58,7 @@ impl Reader {
     /// Whether the area may have more than this many hotels.
     #[must_use]
     pub fn has_more_hotels(&self, area: Area, than: usize) -> bool {
-        let lists =
-            if self.hotels_count() as usize > than { self.places.near(area) } else { Vec::new() };
-        lists.iter().flat_map(|list| list.iter()).map(|chunk| chunk.len()).sum::<usize>() > than
+        self.hotels_count() as usize > than && count_hotels(&self.places.near(area)) > than
     }
 
     /// Gives `look` the query with the data that it needs. `None` for a stay outside the window.

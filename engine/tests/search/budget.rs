@@ -9,14 +9,18 @@ use super::*;
 
 const HOTELS: usize = 300;
 
-/// Hotels in a row east of the centre, ten to a grid square. The nearest one is added last, and
-/// ten have five stars. The query finds them all.
+/// Ten hotels to a grid square.
 fn market() -> (World, Query) {
+    row_of_hotels(|number| number * 10_000)
+}
+
+/// Hotels in a row east of the centre. Ten have five stars. The query finds them all.
+fn row_of_hotels(east_e6: fn(i32) -> i32) -> (World, Query) {
     let mut world = World::new();
     for number in (0..HOTELS as i32).rev() {
         let plot = Plot {
             province: 10,
-            east_e6: number * 10_000,
+            east_e6: east_e6(number),
             stars: if number % 30 == 0 { 5 } else { 3 },
             live: true,
             price: 50_000 + i64::from(number % 7) * 1_000,
@@ -74,6 +78,20 @@ fn a_circle_keeps_its_nearest_hotels() {
         let area = Area::Circle { lat_e6: CENTRE.0, lon_e6: CENTRE.1, radius_m };
         let query = Query { area, sort: Sort::Distance, ..query.clone() };
         let page = search(&world, &query, 30);
+        assert!(page.is_partial, "{radius_m}");
+        assert_eq!(ids(page), ids(world.reader.search(&query)), "{radius_m}");
+    }
+}
+
+#[test]
+fn a_circle_in_a_dense_city_keeps_its_nearest_hotels() {
+    // All are in one grid square, and neighbours are not added together.
+    let (world, query) = row_of_hotels(|number| number * 77 % 300 * 200);
+    let ids = |page: Page| Vec::from_iter(page.items.iter().map(|item| item.id));
+    for radius_m in [3_000, 20_000, 500_000] {
+        let area = Area::Circle { lat_e6: CENTRE.0, lon_e6: CENTRE.1, radius_m };
+        let query = Query { area, sort: Sort::Distance, ..query.clone() };
+        let page = search(&world, &query, 60);
         assert!(page.is_partial, "{radius_m}");
         assert_eq!(ids(page), ids(world.reader.search(&query)), "{radius_m}");
     }

@@ -1,5 +1,6 @@
 //! Hotels: list, create, change, submit for approval, return, put on sale, suspend, transfer.
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use holdfast_api_types::contact::Contact;
@@ -56,6 +57,11 @@ impl App {
         let status = rare.into_iter().find(|it| filter.status == Some(Status::from(*it)));
         let positions: Box<dyn Iterator<Item = HotelIx>> = match (&own, status) {
             (Some(own), _) => Box::new(own.iter().copied()),
+            (None, _) if filter.is_changed == Some(true) => {
+                let changed =
+                    self.changes_waiting(None).filter_map(|it| reader.hotel_by_id(it.hotel));
+                Box::new(BTreeSet::from_iter(changed.map(|hotel| hotel.ix)).into_iter())
+            }
             (None, Some(status)) => Box::new(reader.hotels_with(status, HotelIx(first))),
             (None, None) => Box::new((first..reader.hotels_count()).map(HotelIx)),
         };

@@ -43,7 +43,7 @@ impl App {
             tracing::error!(
                 %error,
                 "an old record cannot be read from the archive: a guest or partner got 500 at this \
-                 node. Check the disk, and restart the node to repair the archive"
+                 node. Check the disk, and follow the advice in the error"
             );
             Error::Internal
         })

@@ -29,6 +29,8 @@ pub enum Capacity {
     Guests,
     /// Of each table of the registry.
     Records,
+    /// Named sources of bulk updates.
+    Sources,
     /// Of one table. The server checks it, and the engine raises [`Self::Records`] with it.
     Table(u8),
 }
@@ -47,14 +49,19 @@ impl Capacity {
             Self::References => 261,
             Self::Guests => 262,
             Self::Records => 263,
+            Self::Sources => 264,
         }
     }
 
     fn of(key: Key) -> Option<Self> {
         use Capacity::{
             Bookings, DatedRules, Guests, Hotels, RatePlans, Records, References, RoomTypes,
+            Sources,
         };
-        let own = [Hotels, RoomTypes, RatePlans, DatedRules, Bookings, References, Guests, Records];
+        let own = [
+            Hotels, RoomTypes, RatePlans, DatedRules, Bookings, References, Guests, Records,
+            Sources,
+        ];
         own.into_iter().chain(u8::try_from(key.id).map(Self::Table)).find(|it| it.id() == key.id)
     }
 
@@ -72,15 +79,14 @@ impl Capacity {
 }
 
 impl Bounds {
-    /// A partner's share keeps its proportion.
+    /// A partner's share keeps its proportion, except of hotels and sources.
     pub(crate) fn raise(&mut self, capacity: Capacity, to: u32) {
         let raise = |bound: &mut usize, parts: usize| *bound = (*bound).max(to as usize / parts);
         let shares = &mut self.shares;
         match capacity {
-            Capacity::Hotels => {
-                self.hotels = self.hotels.max(to);
-                raise(&mut shares.hotels, PARTNER_SHARE);
-            }
+            // One record must still name all hotels of a suspended partner.
+            Capacity::Hotels => self.hotels = self.hotels.max(to),
+            Capacity::Sources => raise(&mut self.sources, 1),
             Capacity::RoomTypes => {
                 self.room_types = self.room_types.max(to);
                 raise(&mut shares.room_types, PARTNER_SHARE);
@@ -127,6 +133,7 @@ impl Shared {
             // Relaxed: a figure for operators.
             Capacity::References => self.references_count.load(Ordering::Relaxed),
             Capacity::Guests => self.guest_keys.len(),
+            Capacity::Sources => self.sources.len(),
             Capacity::Records => (0..=u8::MAX).map(count).max().unwrap_or(0),
             Capacity::Table(table) => count(table),
         }

@@ -137,3 +137,12 @@ fn a_capacity_only_rises_up_to_its_ceiling_and_only_from_rules_2_on() {
     }
     assert_eq!(transact(&mut world, vec![hotels(ceiling)]), Ok(()));
 }
+
+#[test]
+fn a_raise_admits_more_sources() {
+    let bounds = Bounds { sources: 2, ..Bounds::default() };
+    assert_rises(Capacity::Sources, bounds, |world, product, number| {
+        let outcome = crate::owners::write(world, product, PARTNER, &number.to_string());
+        outcome.refusal().map_or(Ok(()), |refusal| Err(refusal.code))
+    });
+}

@@ -191,7 +191,7 @@ fn bookings_fill_only_the_share_of_whoever_makes_them_until_they_leave_memory() 
     assert!(matches!(world.run(Verb::Confirm(confirm)), Outcome::Booked(_)));
 }
 
-fn write(world: &mut World, product: Product, partner: PartnerId, source: &str) -> Outcome {
+pub fn write(world: &mut World, product: Product, partner: PartnerId, source: &str) -> Outcome {
     let change = Change { allotment: Some(1), ..Change::default() };
     let seq = u64::from(world.index as u32) + 1;
     let lines = vec![Line { seq, ..line(product, 3, 3, change) }];

@@ -83,7 +83,7 @@ locals {
 
   # The keys of `[capacity]`.
   capacities = toset([
-    "hotels", "room_types", "rate_plans", "dated_rules", "bookings", "references", "guests", "records",
+    "hotels", "room_types", "rate_plans", "dated_rules", "bookings", "references", "guests", "sources", "records",
     "receipts", "photos", "transfers", "checkouts", "webhooks", "saving_users", "price_watches",
   ])
   capacity_metrics = { used = "holdfast_capacity_used", capacity = "holdfast_capacity" }

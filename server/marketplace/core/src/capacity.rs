@@ -7,7 +7,7 @@ use holdfast_api_types::error::Error;
 pub use holdfast_engine::capacity::Capacity;
 use holdfast_engine::limits::{
     BOOKINGS_MAX, GUESTS_MAX, HOTELS_MAX, OVERLAY_NIGHTS_MAX, RATE_PLANS_MAX, REFERENCES_MAX,
-    REGISTRY_RECORDS_MAX, ROOM_TYPES_MAX,
+    REGISTRY_RECORDS_MAX, ROOM_TYPES_MAX, SOURCES_MAX,
 };
 use holdfast_engine::registry;
 
@@ -20,7 +20,7 @@ use crate::limits::{
 use crate::registry::{Row, Table};
 
 /// Each with its name in the configuration and in metrics, and its default.
-pub const CAPACITIES: [(&str, Capacity, usize); 15] = [
+pub const CAPACITIES: [(&str, Capacity, usize); 16] = [
     ("hotels", Capacity::Hotels, HOTELS_MAX as usize),
     ("room_types", Capacity::RoomTypes, ROOM_TYPES_MAX as usize),
     ("rate_plans", Capacity::RatePlans, RATE_PLANS_MAX as usize),
@@ -28,6 +28,7 @@ pub const CAPACITIES: [(&str, Capacity, usize); 15] = [
     ("bookings", Capacity::Bookings, BOOKINGS_MAX),
     ("references", Capacity::References, REFERENCES_MAX),
     ("guests", Capacity::Guests, GUESTS_MAX),
+    ("sources", Capacity::Sources, SOURCES_MAX),
     ("records", Capacity::Records, REGISTRY_RECORDS_MAX),
     ("receipts", of(Table::Receipts), RECEIPTS_MAX),
     ("photos", of(Table::PhotoFiles), PHOTOS_MAX),

@@ -5,6 +5,9 @@
 
 use std::fs;
 use std::path::{Path, PathBuf};
+use std::process::Command;
+
+use anyhow::{Context, ensure};
 
 /// The period of the limit; short, so that it does not delay heartbeats.
 const PERIOD_US: u64 = 20_000;
@@ -47,4 +50,14 @@ impl Drop for CpuShare {
         // Fails while the group has a process; then it remains, empty and harmless.
         let _ = fs::remove_dir(&self.dir);
     }
+}
+
+/// Binds a process with all its threads to a list of cores.
+pub fn pin(process: u32, cores: &str) -> anyhow::Result<()> {
+    let said = Command::new("taskset")
+        .args(["-a", "-c", "-p", cores, &process.to_string()])
+        .output()
+        .context("taskset")?;
+    ensure!(said.status.success(), "{}", String::from_utf8_lossy(&said.stderr).trim());
+    Ok(())
 }

@@ -5,7 +5,6 @@ mod waiting;
 
 use std::net::SocketAddr;
 use std::path::Path;
-use std::process::Command;
 use std::time::Duration;
 
 use anyhow::{Context, ensure};
@@ -13,6 +12,7 @@ use holdfast_server::config::Shares;
 
 use super::Scale;
 use super::http::Door;
+use crate::cpu_share::pin;
 use crate::dice::Dice;
 use crate::guests::{HOLDS_OF_A_GUEST, Searches, write_body};
 use crate::http_load::{Done, Maker, Pace, Wire, load};
@@ -125,16 +125,6 @@ impl Drop for OwnCores {
         // Where this fails, binding the process has failed too.
         let _ = pin(std::process::id(), &self.0);
     }
-}
-
-/// Binds a process with all its threads to a list of cores.
-fn pin(process: u32, cores: &str) -> anyhow::Result<()> {
-    let said = Command::new("taskset")
-        .args(["-a", "-c", "-p", cores, &process.to_string()])
-        .output()
-        .context("taskset")?;
-    ensure!(said.status.success(), "{}", String::from_utf8_lossy(&said.stderr).trim());
-    Ok(())
 }
 
 /// A guest's token, and a hold to book.

@@ -4,23 +4,22 @@
 
 mod data;
 mod node;
+mod reads;
 mod requests;
 
 use std::path::Path;
 use std::time::Duration;
 
-use anyhow::{Context, anyhow};
+use anyhow::Context;
 use holdfast_postgres::Postgres;
 use holdfast_server::clock;
 
 use self::node::{Node, wait};
-use self::requests::{KINDS, Requests, maker};
+use self::requests::{KINDS, Requests};
 use super::Setup;
 use super::server::RELEASED;
-use crate::cpu_share::CpuShare;
-use crate::http_load::{Pace, load};
 use crate::machine::{available_mib, resident_bytes_of};
-use crate::report::{Includes, medians, per_s, row, short, title};
+use crate::report::{Includes, medians, row, short, title};
 use crate::rounds::until_idle;
 use crate::stopwatch::now;
 
@@ -34,7 +33,6 @@ const OVER_BOOKINGS: [Size; 3] = [(2_000, 100_000), (2_000, 1_000_000), (2_000, 
 const COMPARED: Size = OVER_HOTELS[1];
 /// So many bookings take the mirror about as long as the nights of one hotel.
 const BOOKINGS_LIKE_A_HOTEL: usize = 500;
-const SHARE_PERCENT: u64 = 20;
 
 pub fn run(setup: &Setup<'_>, group: &str) -> anyhow::Result<()> {
     title(group,
@@ -45,30 +43,19 @@ pub fn run(setup: &Setup<'_>, group: &str) -> anyhow::Result<()> {
     let home = setup.builds.kept_data.as_deref().unwrap_or(setup.scratch);
     let program = setup.builds.first.as_deref();
     println!("\n   the base of the ratios");
-    let (base, _) = snapshot_and_restart(loaded(program, &home.join("base"), OVER_HOTELS[0])?)?;
+    let base = snapshot_and_restart(loaded(program, &home.join("base"), OVER_HOTELS[0])?)?;
     let of_base = Requests::of(&base)?;
     let sizes = match group {
         "scale-hotels" => OVER_HOTELS,
         "scale-bookings" => OVER_BOOKINGS,
-        _ => return reads(base, &of_base, setup.scratch),
+        _ => return reads::run(base, &of_base, setup.scratch),
     };
     let mut mirrored_hotel = Duration::ZERO;
     for &size in &sizes[..sizes.len() - usize::from(setup.scale.quick)] {
         println!("\n   {} hotels, {} bookings", size.0, size.1);
         let dir = home.join(format!("{}-{}", size.0, size.1));
-        let node = loaded(program, &dir, size)?;
-        let (node, restart) = snapshot_and_restart(node)?;
-        if let Some(released) = setup.builds.released.as_deref().filter(|_| size == COMPARED) {
-            println!("   the same with {RELEASED}");
-            let (_, before) =
-                snapshot_and_restart(loaded(Some(released), &home.join(RELEASED), size)?)?;
-            row(
-                &format!("restart ÷ that of {RELEASED}"),
-                &format!("{:.2}", restart / before),
-                "target ≤ 0.35",
-            );
-        }
-        time_requests(&node, &of_base)?;
+        let mut node = snapshot_and_restart(loaded(program, &dir, size)?)?;
+        time_requests(&node, &of_base, 1.5)?;
         let bytes = resident_bytes_of(node.child.id());
         let each = format!(
             "{} bytes for each; targets: 50 kB a hotel, 16 GiB",
@@ -82,6 +69,10 @@ pub fn run(setup: &Setup<'_>, group: &str) -> anyhow::Result<()> {
             })?;
         } else {
             row("a new node", "SKIPPED", "there is no memory for a second one");
+        }
+        if let Some(released) = setup.builds.released.as_deref().filter(|_| size == COMPARED) {
+            println!("   the same with {RELEASED}");
+            node = compare(node, loaded(Some(released), &home.join(RELEASED), size)?)?;
         }
         resynchronise(node, size, &mut mirrored_hotel, setup)?;
         if setup.builds.kept_data.is_none() {
@@ -103,8 +94,7 @@ fn loaded(program: Option<&Path>, dir: &Path, size: Size) -> anyhow::Result<Node
     Ok(node)
 }
 
-/// Returns the median seconds of a restart.
-fn snapshot_and_restart(mut node: Node) -> anyhow::Result<(Node, f64)> {
+fn snapshot_and_restart(mut node: Node) -> anyhow::Result<Node> {
     // The second one, of a later entry, lets the log be cut.
     node.ops("POST", "snapshot", "")?;
     std::thread::sleep(Duration::from_millis(1_100));
@@ -120,19 +110,19 @@ fn snapshot_and_restart(mut node: Node) -> anyhow::Result<(Node, f64)> {
     let [restart] = medians(&rounds);
     row("restart", &format!("{restart:.2} s"), &format!("{:.2?}", rounds.as_flattened()));
     until_idle(node.child.id());
-    Ok((node, restart))
+    Ok(node)
 }
 
-fn time_requests(node: &Node, of_base: &Requests) -> anyhow::Result<()> {
+fn time_requests(node: &Node, of_base: &Requests, target: f64) -> anyhow::Result<()> {
     let requests = Requests::of(node)?;
     let mut own = Vec::new();
     let mut base = Vec::new();
-    for _ in 0..3 {
+    for _ in 0..5 {
         own.push(requests.time()?);
         base.push(of_base.time()?);
     }
     for (at, (own, base)) in medians(&own).into_iter().zip(medians(&base)).enumerate() {
-        let target = if at < 3 { "; target ≤ 1.5" } else { "" };
+        let target = if at < 3 { format!("; target ≤ {target}") } else { String::new() };
         row(
             KINDS[at],
             &short(Duration::from_secs_f64(own)),
@@ -140,6 +130,28 @@ fn time_requests(node: &Node, of_base: &Requests) -> anyhow::Result<()> {
         );
     }
     Ok(())
+}
+
+/// Restarts a node and one of the last release in turns, and times their requests.
+fn compare(mut node: Node, released: Node) -> anyhow::Result<Node> {
+    let mut released = snapshot_and_restart(released)?;
+    node.ops("POST", "snapshot", "")?;
+    let mut rounds = Vec::new();
+    for _ in 0..7 {
+        node = node.restart("")?;
+        until_idle(node.child.id());
+        released = released.restart("")?;
+        until_idle(released.child.id());
+        rounds.push([&node, &released].map(|it| it.started_in.as_secs_f64()));
+    }
+    let [own, before] = medians(&rounds);
+    println!("   this build, with ratios to {RELEASED}");
+    row("restart", &format!("{own:.2} s"), &format!("{:.2} x; target ≤ 0.35", own / before));
+    // That release can shed a lone client.
+    if let Err(why) = time_requests(&node, &Requests::of(&released)?, 1.0) {
+        row("requests", "SKIPPED", &why.to_string());
+    }
+    Ok(node)
 }
 
 fn with_learners(
@@ -189,45 +201,4 @@ fn resynchronise(
         &memory,
     );
     Ok(())
-}
-
-fn reads(voter: Node, requests: &Requests, scratch: &Path) -> anyhow::Result<()> {
-    println!("\n   city searches, each node with {SHARE_PERCENT} % of a processor");
-    let shares = (0..4).map(|node| CpuShare::make(&node.to_string(), SHARE_PERCENT));
-    let shares: Result<Vec<_>, _> = shares.collect();
-    let Ok(shares) = shares.inspect_err(|why| row("reads", "SKIPPED", why)) else { return Ok(()) };
-    // It must end before its group can be removed.
-    let limited = voter;
-    shares[0].take(limited.child.id())?;
-    let rate = |nodes: &[&Node]| {
-        let search = |node: &Node| {
-            let makers = (0..8).map(|_| maker(&requests.all[1])).collect();
-            let done = load(node.child.address, makers, Pace::Closed, Duration::from_secs(2))?;
-            anyhow::ensure!(done.failed.is_empty(), "unsuccessful replies: {:?}", done.failed);
-            Ok(done.rate())
-        };
-        let round = |_| {
-            std::thread::scope(|scope| {
-                let loads = Vec::from_iter(nodes.iter().map(|node| scope.spawn(|| search(node))));
-                let rates =
-                    loads.into_iter().map(|load| load.join().map_err(|_| anyhow!("a panic"))?);
-                anyhow::Ok([rates.sum::<anyhow::Result<f64>>()?])
-            })
-        };
-        anyhow::Ok(medians(&(0..3).map(round).collect::<Result<Vec<_>, _>>()?)[0])
-    };
-    // The first rounds in a control group are slower.
-    let alone = rate(&[&limited])?.max(rate(&[&limited])?);
-    row("the voter alone", &per_s(alone), "");
-    with_learners(&limited, 3, scratch, |learners| {
-        let mut nodes = vec![&limited];
-        for (learner, share) in learners.iter().zip(&shares[1..]) {
-            share.take(learner.child.id())?;
-            nodes.push(learner);
-            let sum = rate(&nodes)?;
-            let remark = format!("{:.2} x; target with three ≥ 3.4", sum / alone);
-            row(&format!("with {} of the learners", nodes.len() - 1), &per_s(sum), &remark);
-        }
-        Ok(())
-    })
 }

@@ -55,7 +55,7 @@ impl Requests {
         };
         let headers = format!(
             "authorization: Bearer {}\r\nidempotency-key: {{key}}\r\n",
-            node.token(Role::Agent, "timed")?
+            node.token(Role::Admin, "timed")?
         );
         let mut holds = Vec::new();
         for (ahead, province) in

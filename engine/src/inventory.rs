@@ -6,4 +6,4 @@ mod rows;
 
 pub use cell::Cell;
 pub use out_of_order::{Given, OutOfOrder};
-pub use rows::{Page, Row, Rows, Span, Word};
+pub use rows::{Page, Row, Rows, Span, StoredPage, Word};

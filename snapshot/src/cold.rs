@@ -16,6 +16,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::io::{self, Read, SeekFrom};
+use std::panic::resume_unwind;
+use std::thread;
 
 use holdfast_engine::Writer as StateWriter;
 use holdfast_engine::archive::Archived;
@@ -28,7 +30,7 @@ use xxhash_rust::xxh3::xxh3_64_with_seed;
 use crate::backup::Hash;
 use crate::limits::COLD_BLOCK_BYTES_MAX;
 use crate::shelf::DAMAGED;
-use crate::{ArchiveSegment, ArchiveSegmentError, Input, Shelf};
+use crate::{ArchiveSegment, ArchiveSegmentError, Input, Shelf, load};
 
 /// Magic bytes and version.
 const START: &[u8] = b"HFCOLD\r\n\x01\x00";
@@ -203,14 +205,39 @@ impl Shelf {
             let segment = listed.iter().find(|it| it.generation() == Some(generation));
             let unlisted = || ArchiveSegmentError::Damaged { name: format!("{generation:016x}") };
             let segment = segment.ok_or_else(unlisted)?;
-            for block in blocks_of(generation) {
-                let rows = self.read_cold_block(segment, block)?;
-                if !writer.index_cold_block(block, rows.names()) {
+            let blocks = Vec::from_iter(blocks_of(generation));
+            for (block, names) in blocks.iter().zip(self.read_names(segment, &blocks)?) {
+                if !writer.index_cold_block(*block, names.into_iter()) {
                     return Err(segment.damaged());
                 }
             }
         }
         Ok(())
+    }
+
+    /// The names in each of these blocks, which all processors unpack.
+    fn read_names(
+        &self,
+        segment: &ArchiveSegment,
+        blocks: &[u64],
+    ) -> Result<Vec<Vec<Name>>, ArchiveSegmentError> {
+        let names_in = &|file: &mut dyn Input, block: u64| {
+            let read = ColdBlock::read(file, block, COLD_BLOCK_BYTES_MAX);
+            let rows = read.map_err(|error| segment.failed(error))?;
+            Ok(rows.ok_or_else(|| segment.damaged())?.names().collect())
+        };
+        thread::scope(|scope| {
+            let mut readers = Vec::new();
+            for some in blocks.chunks(blocks.len().div_ceil(load::threads())) {
+                let opened = self.files().open(&self.segment_path(segment));
+                let mut file = opened.map_err(|error| segment.failed(error))?;
+                readers.push(scope.spawn(move || {
+                    Vec::from_iter(some.iter().map(|block| names_in(&mut *file, *block)))
+                }));
+            }
+            let read = readers.into_iter().map(thread::ScopedJoinHandle::join);
+            read.flat_map(|names| names.unwrap_or_else(|panic| resume_unwind(panic))).collect()
+        })
     }
 
     /// Removes the files of forgotten generations, damaged ones too, except those that a snapshot

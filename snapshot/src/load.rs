@@ -52,9 +52,8 @@ pub fn load_from<R: Read + Send>(mut reader: Reader<R>, able: Able) -> Result<Lo
     let meta = reader.meta().clone();
     let loading = State::load_able(able);
     let state = &loading.state();
-    let threads = thread::available_parallelism().map_or(1, usize::from).min(LOAD_THREADS_MAX);
     let (summary, loading) = thread::scope(|scope| {
-        let decoders = (0..threads).map(|_| {
+        let decoders = (0..threads()).map(|_| {
             let (blocks, checked) = sync_channel(BLOCKS_AHEAD);
             let (pieces, incoming) = sync_channel(BLOCKS_AHEAD);
             // If loading has stopped, this thread stops too. The reading thread continues alone.
@@ -85,6 +84,10 @@ pub fn load_from<R: Read + Send>(mut reader: Reader<R>, able: Able) -> Result<Lo
         return Err(LoadError::AnotherArchive { expected, found });
     }
     Ok(Loaded { meta, summary, writer, reader, feed })
+}
+
+pub(crate) fn threads() -> usize {
+    thread::available_parallelism().map_or(1, usize::from).min(LOAD_THREADS_MAX)
 }
 
 /// The versions that the log named for the state in a file. Empty if it named none. Reads only the

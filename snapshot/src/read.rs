@@ -134,7 +134,7 @@ impl<R: Read> Reader<R> {
         let length = length.filter(|length| *length <= BLOCK_BYTES_MAX);
         let length = length.ok_or(Damage::Block { block })?;
         // The length may be damaged, so do not reserve more memory for it than a usual block needs.
-        let mut bytes = Vec::with_capacity(length.min(BLOCK_BYTES + SUM_BYTES));
+        let mut bytes = Vec::with_capacity(length.min(2 * BLOCK_BYTES));
         let wanted = u64::try_from(length).unwrap_or(u64::MAX);
         let read = (&mut self.input).take(wanted).read_to_end(&mut bytes).map_err(ReadError::Io)?;
         if read < length {
@@ -206,7 +206,8 @@ pub(crate) fn open(
     path: &Path,
 ) -> Result<Reader<BufReader<Box<dyn Input>>>, ReadError> {
     let file = files.open(path).map_err(ReadError::Io)?;
-    Reader::open(BufReader::with_capacity(BLOCK_BYTES, file))
+    // A small buffer, so that most of a block is read straight to its place.
+    Reader::open(BufReader::new(file))
 }
 
 /// Checks whether a file with these first bytes can be one that this build reads.

@@ -1,10 +1,13 @@
 //! Text in the languages of the product.
 
+use bincode::de::Decoder;
+use bincode::error::DecodeError;
+
 use crate::codec::{Decode, Encode};
 use crate::limits::TEXT_BYTES_MAX;
 
 /// The same text in Thai and in English. Either may be empty if the partner gave only one.
-#[derive(Debug, Clone, PartialEq, Eq, Default, Encode, Decode)]
+#[derive(Debug, Clone, PartialEq, Eq, Default, Encode)]
 pub struct Text {
     pub th: String,
     pub en: String,
@@ -17,3 +20,14 @@ impl Text {
         self.th.len() <= TEXT_BYTES_MAX && self.en.len() <= TEXT_BYTES_MAX
     }
 }
+
+impl<C> Decode<C> for Text {
+    /// As derived, but the standard library checks Thai so slowly that a start would notice.
+    fn decode<D: Decoder<Context = C>>(decoder: &mut D) -> Result<Self, DecodeError> {
+        let bytes = Vec::<u8>::decode(decoder)?;
+        let th = simdutf8::basic::from_utf8(&bytes).map_err(|_| DecodeError::Other("not UTF-8"))?;
+        Ok(Self { th: th.to_owned(), en: String::decode(decoder)? })
+    }
+}
+
+bincode::impl_borrow_decode!(Text);

@@ -9,12 +9,14 @@
 //! **Invariant**: only the writer allocates and (for cells and rates) stores; readers only load.
 
 mod capture;
+mod restore;
 mod words;
 
 use std::sync::OnceLock;
 use std::sync::atomic::Ordering;
 
 pub use self::capture::Page;
+pub use self::restore::StoredPage;
 pub use self::words::Word;
 use crate::civil::Night;
 use crate::limits::{HORIZON_NIGHTS_MAX, SPARE_NIGHTS};

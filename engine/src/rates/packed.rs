@@ -68,4 +68,16 @@ impl Word for PackedRate {
         // Release: whoever sees the mark finds the wide word.
         self.0.store(packed, Ordering::Release);
     }
+
+    #[inline]
+    fn narrow(word: u64) -> Option<u64> {
+        Some(pack(word)).filter(|packed| *packed != WIDE).map(u64::from)
+    }
+
+    #[inline]
+    #[allow(clippy::cast_possible_truncation)] // It has come from 32 bits.
+    fn set_narrow(&self, narrow: u64) {
+        // Release: as in `set`.
+        self.0.store(narrow as u32, Ordering::Release);
+    }
 }

@@ -48,6 +48,8 @@ mod boxed {
             Self((0..slots).map(|_| A::zero()).collect())
         }
 
+        pub fn populate(&self, _: std::ops::Range<usize>) {}
+
         pub fn release(&self, _: std::ops::Range<usize>, _: impl Fn(&A) -> bool) {}
     }
 
@@ -99,12 +101,20 @@ mod mapped {
             Self { mapping: (mapping, length), slots: mapping.cast(), len }
         }
 
+        /// Asks the system for the pages of these slots at once. Linux before 5.14 ignores that.
+        pub fn populate(&self, slots: Range<usize>) {
+            let Some(per_page) = page_bytes().map(|bytes| bytes / size_of::<A>()) else { return };
+            if let Some(pages) = self.get(slots.start / per_page * per_page..slots.end) {
+                let start = pages.as_ptr().cast_mut().cast();
+                // SAFETY: advice about pages of this mapping, which changes no content.
+                unsafe { libc::madvise(start, size_of_val(pages), libc::MADV_POPULATE_WRITE) };
+            }
+        }
+
         /// Returns each page with one of these slots to the system, if all its slots are zero. Only
         /// for a thread that alone stores to the arena: another one's store could be lost.
         pub fn release(&self, slots: Range<usize>, is_zero: impl Fn(&A) -> bool) {
-            // SAFETY: it only reads a constant of the system.
-            let bytes = unsafe { libc::sysconf(libc::_SC_PAGESIZE) };
-            let Ok(bytes) = usize::try_from(bytes) else { return };
+            let Some(bytes) = page_bytes() else { return };
             let per_page = bytes / size_of::<A>();
             let pages = self.chunks_exact(per_page).take(slots.end.div_ceil(per_page));
             for page in pages.skip(slots.start / per_page).filter(|page| page.iter().all(&is_zero))
@@ -127,6 +137,11 @@ mod mapped {
             // valid slots by the contract of `Slot`, which `of`, the only constructor, requires.
             unsafe { std::slice::from_raw_parts(self.slots.as_ptr(), self.len) }
         }
+    }
+
+    fn page_bytes() -> Option<usize> {
+        // SAFETY: it only reads a constant of the system.
+        usize::try_from(unsafe { libc::sysconf(libc::_SC_PAGESIZE) }).ok()
     }
 
     impl<A> Drop for Arena<A> {

@@ -1,4 +1,4 @@
-//! Calendars in pages, as a capture reads them and a load stores them.
+//! Calendars in pages, as a capture reads them .
 
 use std::sync::atomic::Ordering;
 
@@ -82,24 +82,6 @@ impl<A: Word> Rows<A> {
         }
         self.aside.finish();
         Ok(())
-    }
-
-    /// Stores a captured page while a state is loaded. Returns false if a row does not exist or the
-    /// page does not fit the ring.
-    pub(crate) fn restore(&self, page: &Page) -> bool {
-        let rows = page.words.chunks(usize::from(Self::RING_PART));
-        let end = u32::try_from(rows.len()).ok().and_then(|rows| page.first_row.checked_add(rows));
-        let Some(end) = end else { return false };
-        (page.first_row..end).zip(rows).all(|(row, words)| {
-            if words.iter().all(|&word| word == 0) {
-                return true;
-            }
-            let Some(row) = self.row(row) else { return false };
-            let first = usize::from(page.first_slot);
-            let slots = row.slots.get(first / TILE * STRIDE..).unwrap_or_default();
-            slots.iter().zip(words).for_each(|(slot, &word)| row.store(slot, word));
-            first.is_multiple_of(TILE) && first < row.ring
-        })
     }
 }
 

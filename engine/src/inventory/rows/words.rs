@@ -19,6 +19,17 @@ pub trait Word: Slot {
 
     /// `wide` stores a word that does not fit.
     fn set(&self, word: u64, wide: impl FnOnce());
+
+    /// The word as its slot would hold it, if it fits. Zero stays zero.
+    #[must_use]
+    fn narrow(word: u64) -> Option<u64> {
+        Some(word)
+    }
+
+    /// Stores a result of [`Self::narrow`].
+    fn set_narrow(&self, narrow: u64) {
+        self.set(narrow, || ());
+    }
 }
 
 impl Word for AtomicU64 {
@@ -71,7 +82,7 @@ impl<'a, A: Word> Row<'a, A> {
     }
 
     /// The position of a slot in its segment.
-    fn place(&self, slot: &A) -> usize {
+    pub(super) fn place(&self, slot: &A) -> usize {
         ptr::from_ref(slot).addr().wrapping_sub(self.segment.slots.as_ptr().addr()) / size_of::<A>()
     }
 }

@@ -1,6 +1,6 @@
 //! The parts of a captured state, and the encoding of a calendar page.
 
-use crate::inventory::Page;
+use crate::inventory::{Page, StoredPage};
 
 macro_rules! parts {
     ($($(#[$doc:meta])* $name:ident = $tag:literal,)*) => {
@@ -130,60 +130,51 @@ pub fn encode_page(mut page: Page, as_differences: bool, bytes: &mut Vec<u8>) {
 
 /// Decodes what [`encode_page`] wrote at the start of `bytes`: the page and its length in bytes.
 #[must_use]
-pub fn decode_page(bytes: &[u8]) -> Option<(Page, usize)> {
-    let head: [u8; PAGE_HEAD] = bytes.get(..PAGE_HEAD)?.try_into().ok()?;
-    let [a, b, c, d, e, f, g, h] = head;
+pub fn decode_page(bytes: &[u8]) -> Option<(StoredPage<'_>, usize)> {
+    let (&[a, b, c, d, e, f, g, h], rest) = bytes.split_first_chunk::<PAGE_HEAD>()?;
     let count = u16::from_le_bytes([g, h]);
-    let is_differences = count & DIFFERENCES != 0;
-    let count = usize::from(count & !DIFFERENCES);
-    let words_at = PAGE_HEAD + count.div_ceil(8);
-    let bits = bytes.get(PAGE_HEAD..words_at)?;
-    let mut words = vec![0u64; count].into_boxed_slice();
-    let mut rest = bytes.get(words_at..)?.chunks_exact(8);
-    let mut taken = 0;
-    for (eight, mut bits) in words.chunks_mut(8).zip(bits.iter().copied()) {
-        while bits != 0 {
-            *eight.get_mut(bits.trailing_zeros() as usize)? =
-                u64::from_le_bytes(rest.next()?.try_into().ok()?);
-            taken += 8;
-            bits &= bits - 1;
-        }
-    }
-    if is_differences {
-        let mut before = 0;
-        for word in &mut words {
-            *word ^= before;
-            before = *word;
-        }
-    }
-    let page = Page {
+    let (bits, rest) = rest.split_at_checked(usize::from(count & !DIFFERENCES).div_ceil(8))?;
+    let stored: usize = bits.iter().map(|bits| bits.count_ones() as usize).sum();
+    let page = StoredPage {
         first_row: u32::from_le_bytes([a, b, c, d]),
         first_slot: u16::from_le_bytes([e, f]),
-        words,
+        is_differences: count & DIFFERENCES != 0,
+        bits,
+        words: rest.as_chunks().0.get(..stored)?,
     };
-    Some((page, words_at + taken))
+    Some((page, PAGE_HEAD + bits.len() + 8 * stored))
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::civil::Night;
+    use crate::inventory::Rows;
+    use crate::rates::PackedRate;
     use proptest::prelude::*;
 
     proptest! {
         #[test]
-        fn a_decoded_page_equals_the_encoded_one(
-            words in proptest::collection::vec(prop_oneof![Just(0u64), any::<u64>()], 0..300),
-            first_row: u32,
-            first_slot: u16,
+        fn a_restored_page_equals_the_encoded_one(
+            words in proptest::collection::vec(prop_oneof![0..3u64, any::<u64>()], 16),
+            narrow: bool,
+            as_differences: bool,
+            tile in 0..4u16,
             behind in proptest::collection::vec(any::<u8>(), 0..20),
         ) {
-            let page = Page { first_row, first_slot, words: words.into() };
+            let words = Vec::from_iter(words.iter().map(|it| if narrow { it % 3 } else { *it }));
+            let page = Page { first_row: 2, first_slot: tile * 8, words: words.clone().into() };
             let mut bytes = Vec::new();
-            encode_page(page.clone(), page.first_row.is_multiple_of(2), &mut bytes);
+            encode_page(page, as_differences, &mut bytes);
             let length = bytes.len();
             bytes.extend(behind);
-            prop_assert_eq!(decode_page(&bytes), Some((page, length)));
-            prop_assert_eq!(decode_page(&bytes[..length.saturating_sub(1)]), None);
+            prop_assert!(decode_page(&bytes[..length - 1]).is_none());
+            let (page, read) = decode_page(&bytes).unwrap();
+            let rows = Rows::<PackedRate>::new(4);
+            rows.set_horizon(30);
+            prop_assert!(rows.grow(3) && rows.restore(&[page]));
+            let found = [2, 3].map(|row| rows.row(row).unwrap().words(Night(tile * 8), 8));
+            prop_assert_eq!((Vec::from_iter(found.into_iter().flatten()), read), (words, length));
         }
     }
 

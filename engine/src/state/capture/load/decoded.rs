@@ -77,18 +77,17 @@ impl Decoded {
 
 /// Returns whether all pages fit.
 pub(super) fn store_pages(state: &Shared, part: Part, mut bytes: &[u8]) -> bool {
+    let mut pages = Vec::new();
     while let Some((page, read)) = decode_page(bytes) {
-        let fits = if part == Part::Cells {
-            state.cells.restore(&page)
-        } else {
-            state.rates.restore(&page)
-        };
-        if !fits {
-            return false;
-        }
+        pages.push(page);
         bytes = bytes.get(read..).unwrap_or_default();
     }
     bytes.is_empty()
+        && if part == Part::Cells {
+            state.cells.restore(&pages)
+        } else {
+            state.rates.restore(&pages)
+        }
 }
 
 fn read_all<T: Decode<()>>(part: Part, mut bytes: &[u8]) -> Result<Vec<T>, LoadError> {

@@ -15,7 +15,7 @@ use holdfast_postgres::Postgres;
 use holdfast_server::clock;
 
 use self::node::{Node, wait};
-use self::requests::{KINDS, Requests};
+use self::requests::{KINDS, Requests, WITH_TARGET};
 use super::Setup;
 use super::server::RELEASED;
 use crate::machine::{available_mib, resident_bytes_of};
@@ -55,7 +55,7 @@ pub fn run(setup: &Setup<'_>, group: &str) -> anyhow::Result<()> {
         println!("\n   {} hotels, {} bookings", size.0, size.1);
         let dir = home.join(format!("{}-{}", size.0, size.1));
         let mut node = snapshot_and_restart(loaded(program, &dir, size)?)?;
-        time_requests(&node, &of_base, 1.5)?;
+        time_requests(&node, &of_base, KINDS.len(), 1.5)?;
         let bytes = resident_bytes_of(node.child.id());
         let each = format!(
             "{} bytes for each; targets: 50 kB a hotel, 16 GiB",
@@ -113,16 +113,17 @@ fn snapshot_and_restart(mut node: Node) -> anyhow::Result<Node> {
     Ok(node)
 }
 
-fn time_requests(node: &Node, of_base: &Requests, target: f64) -> anyhow::Result<()> {
+fn time_requests(node: &Node, of_base: &Requests, kinds: usize, target: f64) -> anyhow::Result<()> {
     let requests = Requests::of(node)?;
     let mut own = Vec::new();
     let mut base = Vec::new();
     for _ in 0..5 {
-        own.push(requests.time()?);
-        base.push(of_base.time()?);
+        own.push(requests.time(kinds)?);
+        base.push(of_base.time(kinds)?);
     }
-    for (at, (own, base)) in medians(&own).into_iter().zip(medians(&base)).enumerate() {
-        let target = if at < 3 { format!("; target ≤ {target}") } else { String::new() };
+    for (at, (own, base)) in medians(&own).into_iter().zip(medians(&base)).enumerate().take(kinds) {
+        let target =
+            if at < WITH_TARGET { format!("; target ≤ {target}") } else { String::new() };
         row(
             KINDS[at],
             &short(Duration::from_secs_f64(own)),
@@ -147,10 +148,8 @@ fn compare(mut node: Node, released: Node) -> anyhow::Result<Node> {
     let [own, before] = medians(&rounds);
     println!("   this build, with ratios to {RELEASED}");
     row("restart", &format!("{own:.2} s"), &format!("{:.2} x; target ≤ 0.35", own / before));
-    // That release can shed a lone client.
-    if let Err(why) = time_requests(&node, &Requests::of(&released)?, 1.0) {
-        row("requests", "SKIPPED", &why.to_string());
-    }
+    // That release sheds a lone client who searches the whole country.
+    time_requests(&node, &Requests::of(&released)?, WITH_TARGET, 1.0)?;
     Ok(node)
 }
 

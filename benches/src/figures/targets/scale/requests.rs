@@ -14,7 +14,8 @@ use super::node::Node;
 use crate::figures::targets::{get, post};
 use crate::http_load::{Maker, Pace, Wire, load};
 
-/// The first three have a target.
+/// So many of the first kinds have a target.
+pub const WITH_TARGET: usize = 3;
 pub const KINDS: [&str; 5] =
     ["hold", "city search", "suggestion", "country search", "country search with children"];
 
@@ -100,10 +101,10 @@ impl Requests {
         Ok(Self { address, all })
     }
 
-    /// The median seconds of each kind, one request at a time. None may be shed.
-    pub fn time(&self) -> anyhow::Result<[f64; KINDS.len()]> {
+    /// The median seconds of the first `kinds`, one request at a time. None may be shed.
+    pub fn time(&self, kinds: usize) -> anyhow::Result<[f64; KINDS.len()]> {
         let mut medians = [0.0; KINDS.len()];
-        for (requests, median) in self.all.iter().zip(&mut medians) {
+        for (requests, median) in self.all.iter().zip(&mut medians).take(kinds) {
             let done = load(
                 self.address,
                 vec![maker(requests)],

@@ -42,11 +42,12 @@ const fn unpack(packed: u32) -> u64 {
 }
 
 #[inline]
-fn pack(word: u64) -> u32 {
+#[allow(clippy::cast_possible_truncation)] // The fields of a word that fits have 32 bits.
+const fn pack(word: u64) -> u32 {
     let bits = word & PRICE
         | (word >> MIN_ARRIVAL_AT & STAY) << STAY_AT
         | word >> FLAGS_AT << PACKED_FLAGS_AT;
-    u32::try_from(bits).ok().filter(|_| word & !unpack(WIDE) == 0).unwrap_or(WIDE)
+    if word & !unpack(WIDE) == 0 { bits as u32 } else { WIDE }
 }
 
 impl Word for PackedRate {

@@ -2,6 +2,9 @@
 
 use super::{GROUP_ROWS, Rows, STRIDE, TILE, Word};
 
+/// More than a page has, and a power of two, so that a remainder replaces the check of bounds.
+type Values = [u64; 512];
+
 /// A [`super::Page`] as a snapshot has it.
 #[derive(Debug, Clone, Copy)]
 pub struct StoredPage<'a> {
@@ -19,30 +22,31 @@ impl StoredPage<'_> {
         usize::from(self.first_slot) / TILE
     }
 
-    /// Zero, and then the value of each slot that has a word.
-    fn values(&self) -> impl Iterator<Item = u64> {
+    /// Writes the value of each slot that has a word, after the first of `values`, which stays zero.
+    fn decode(&self, values: &mut Values, mut convert: impl FnMut(u64) -> u64) {
         let kept = if self.is_differences { u64::MAX } else { 0 };
+        let [_, values @ ..] = values;
         let mut value = 0;
-        std::iter::once(0).chain(self.words.iter().map(move |word| {
+        for (converted, word) in values.iter_mut().zip(self.words) {
             value = (value & kept) ^ u64::from_le_bytes(*word);
-            value
-        }))
+            *converted = convert(value);
+        }
     }
 
     /// Gives each slot its one of the `values`, without a branch that depends on its bit.
-    fn spread<A>(&self, values: &[u64], slots: &[A], store: impl Fn(&A, u64)) {
-        let repeats = usize::from(self.is_differences);
+    #[inline]
+    fn spread<A>(&self, values: &Values, slots: &[A], store: impl Fn(&A, u64)) {
+        let value = |at: usize| values.get(at % values.len()).copied().unwrap_or(0);
         let mut at = 0;
-        for (row, bits) in slots.as_chunks::<TILE>().0.iter().zip(self.bits) {
-            let mut words = [0; TILE];
-            for (night, word) in words.iter_mut().enumerate() {
-                let bit = usize::from(bits >> night & 1);
-                at = usize::wrapping_add(at, bit);
-                *word = values.get(at.wrapping_mul(bit | repeats)).copied().unwrap_or(0);
-            }
+        for (row, &bits) in slots.as_chunks::<TILE>().0.iter().zip(self.bits) {
             // A store would make an unused page take memory.
-            if words.iter().fold(0, |all, word| all | word) != 0 {
-                row.iter().zip(words).for_each(|(slot, word)| store(slot, word));
+            if bits == 0 && (!self.is_differences || value(at) == 0) {
+                continue;
+            }
+            for (night, slot) in row.iter().enumerate() {
+                let bit = usize::from(bits >> night & 1);
+                at = at.wrapping_add(bit);
+                store(slot, value(if self.is_differences { at } else { at.wrapping_mul(bit) }));
             }
         }
     }
@@ -51,7 +55,7 @@ impl StoredPage<'_> {
 impl<A: Word> Rows<A> {
     /// Returns false if a row does not exist or a page does not fit the ring.
     pub(crate) fn restore(&self, pages: &[StoredPage<'_>]) -> bool {
-        let mut values = Vec::new();
+        let mut values = [0; _];
         let mut runs =
             pages.chunk_by(|a, b| (a.first_row, a.tile() + 1) == (b.first_row, b.tile()));
         runs.all(|run| {
@@ -73,21 +77,23 @@ impl<A: Word> Rows<A> {
         }
     }
 
-    fn store(&self, page: &StoredPage<'_>, values: &mut Vec<u64>) -> Option<()> {
+    fn store(&self, page: &StoredPage<'_>, values: &mut Values) -> Option<()> {
         let fits = usize::from(page.first_slot).is_multiple_of(TILE)
+            && page.words.len() < values.len()
             && page.first_row as usize % GROUP_ROWS + page.bits.len() <= GROUP_ROWS;
         let row = self.row(page.first_row).filter(|row| fits && page.tile() < row.ring / TILE)?;
         let slots = row.slots.get(page.tile() * STRIDE..)?;
         let mut are_narrow = true;
-        values.clear();
-        values.extend(page.values().map(A::narrow).map(|narrow| {
+        page.decode(values, |word| {
+            let narrow = A::narrow(word);
             are_narrow &= narrow.is_some();
             narrow.unwrap_or(0)
-        }));
+        });
         if are_narrow {
             page.spread(values, slots, A::set_narrow);
         } else {
-            page.spread(&Vec::from_iter(page.values()), slots, |slot, word| row.store(slot, word));
+            page.decode(values, |word| word);
+            page.spread(values, slots, |slot, word| row.store(slot, word));
         }
         Some(())
     }

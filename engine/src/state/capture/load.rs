@@ -119,6 +119,7 @@ impl Loading {
             _ => self.last = Some(part),
         }
         let writer = &mut self.writer;
+        records.form.prefetch(&writer.shared);
         let fit = match records.form {
             Form::Hotels(list) => list.into_iter().all(|hotel| writer.load_hotel(hotel)),
             Form::RoomTypes(list) => {

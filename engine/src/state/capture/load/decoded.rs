@@ -75,6 +75,24 @@ impl Decoded {
     }
 }
 
+impl Form {
+    /// Prefetches the buckets that get these records: only one thread can add them.
+    pub(super) fn prefetch(&self, state: &Shared) {
+        match self {
+            Self::RoomTypes(list) => {
+                list.iter().for_each(|it| state.room_type_ids.prefetch(&it.0.id));
+            }
+            Self::RatePlans(list) => {
+                list.iter().for_each(|it| state.rate_plan_ids.prefetch(&it.0.id));
+            }
+            Self::Holds(list) => list.iter().for_each(|it| state.holds.prefetch(&it.terms.id)),
+            Self::Keys(list) => list.iter().for_each(|it| state.keys.prefetch(&it.0)),
+            Self::Bookings(list, _) => list.iter().for_each(|it| state.bookings.prefetch(&it.id)),
+            Self::Hotels(_) | Self::Pages(_) | Self::Bytes(_) => {}
+        }
+    }
+}
+
 /// Returns whether all pages fit.
 pub(super) fn store_pages(state: &Shared, part: Part, mut bytes: &[u8]) -> bool {
     let mut pages = Vec::new();

@@ -1,4 +1,4 @@
-//! Calendars in pages, as a capture reads them .
+//! Calendars in pages, as a capture reads them.
 
 use std::sync::atomic::Ordering;
 

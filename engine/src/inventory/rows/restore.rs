@@ -1,4 +1,4 @@
-//! Stores the pages of a snapshot in calendars. This is most of the work of a start.
+//! Stores the pages of a snapshot in calendars. This is the largest part of a start.
 
 use super::{GROUP_ROWS, Rows, STRIDE, TILE, Word};
 

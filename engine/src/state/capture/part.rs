@@ -134,6 +134,10 @@ pub fn decode_page(bytes: &[u8]) -> Option<(StoredPage<'_>, usize)> {
     let (&[a, b, c, d, e, f, g, h], rest) = bytes.split_first_chunk::<PAGE_HEAD>()?;
     let count = u16::from_le_bytes([g, h]);
     let (bits, rest) = rest.split_at_checked(usize::from(count & !DIFFERENCES).div_ceil(8))?;
+    // No bit may name a word beyond the count.
+    if !count.is_multiple_of(8) && bits.last()? >> (count % 8) != 0 {
+        return None;
+    }
     let stored: usize = bits.iter().map(|bits| bits.count_ones() as usize).sum();
     let page = StoredPage {
         first_row: u32::from_le_bytes([a, b, c, d]),
@@ -176,6 +180,19 @@ mod tests {
             let found = [2, 3].map(|row| rows.row(row).unwrap().words(Night(tile * 8), 8));
             prop_assert_eq!((Vec::from_iter(found.into_iter().flatten()), read), (words, length));
         }
+    }
+
+    #[test]
+    fn a_page_keeps_its_place_and_has_no_word_beyond_its_count() {
+        let page = Page { first_row: 0x0102_0304, first_slot: 0x0506, words: vec![7; 259].into() };
+        let mut bytes = Vec::new();
+        encode_page(page, false, &mut bytes);
+        let (read, length) = decode_page(&bytes).unwrap();
+        assert_eq!((read.first_row, read.first_slot, length), (0x0102_0304, 0x0506, bytes.len()));
+        assert_eq!(read.words, [7u64.to_le_bytes(); 259]);
+        // The low byte of the count.
+        bytes[6] -= 1;
+        assert!(decode_page(&bytes).is_none());
     }
 
     #[test]

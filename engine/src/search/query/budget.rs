@@ -7,7 +7,7 @@
 
 use super::SearchRequest;
 use crate::limits::SEARCH_SKIPS_PER_HOTEL;
-use crate::search::places::{Chunk, List};
+use crate::search::places::{Chunk, List, count_hotels};
 
 impl SearchRequest<'_> {
     /// The chunks for about `most` hotels that the catalogue admits, and whether any were left out.
@@ -18,7 +18,7 @@ impl SearchRequest<'_> {
     ) -> (Vec<&'a Chunk>, bool) {
         let mut chunks: Vec<&Chunk> =
             lists.iter().flat_map(|list| list.iter()).map(AsRef::as_ref).collect();
-        if chunks.iter().map(|chunk| chunk.len()).sum::<usize>() <= most {
+        if count_hotels(lists) <= most {
             return (chunks, false);
         }
         chunks.sort_by_cached_key(|chunk| chunk.turn(self.query.area));

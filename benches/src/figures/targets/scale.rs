@@ -31,7 +31,7 @@ const OVER_HOTELS: [Size; 3] = [(2_000, 0), (20_000, 0), (200_000, 0)];
 const OVER_BOOKINGS: [Size; 3] = [(2_000, 100_000), (2_000, 1_000_000), (2_000, 10_000_000)];
 /// The size at which restarts are compared with the last release.
 const COMPARED: Size = OVER_HOTELS[1];
-/// So many bookings take the mirror about as long as the nights of one hotel.
+/// A guess: so many bookings take the mirror as long as the nights of one hotel.
 const BOOKINGS_LIKE_A_HOTEL: usize = 500;
 
 pub fn run(setup: &Setup<'_>, group: &str) -> anyhow::Result<()> {

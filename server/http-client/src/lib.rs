@@ -97,7 +97,8 @@ pub enum BodyError {
 
 /// Reads the whole body, and stops as soon as it has more than `bytes_max`.
 pub async fn read_body(response: &mut Response, bytes_max: usize) -> Result<Vec<u8>, BodyError> {
-    let mut body = Vec::new();
+    let announced = response.content_length().and_then(|bytes| usize::try_from(bytes).ok());
+    let mut body = Vec::with_capacity(announced.unwrap_or(0).min(bytes_max));
     while let Some(chunk) = response.chunk().await? {
         if body.len() + chunk.len() > bytes_max {
             return Err(BodyError::TooLarge(bytes_max));

@@ -18,13 +18,13 @@ use serde::Serialize;
 use serde::de::DeserializeOwned;
 use tokio::sync::{Semaphore, oneshot};
 
+use crate::ErrorKind;
 use crate::limits::{GATHERED_BYTES_MAX, GATHERED_ITEMS_MAX, QUEUE_ITEMS_MAX};
 use crate::nodes::Nodes;
 use crate::retry::Failure;
-use crate::{Error, ErrorKind};
 
-/// Serialises an item, once for all its attempts.
-pub fn encode(key: &str, body: &impl Serialize) -> Result<Bytes, Error> {
+/// Serialises an item for one attempt.
+fn encode(key: &str, body: &impl Serialize) -> Result<Vec<u8>, Failure> {
     #[derive(Serialize)]
     struct Keyed<'a, B> {
         idempotency_key: &'a str,
@@ -33,15 +33,15 @@ pub fn encode(key: &str, body: &impl Serialize) -> Result<Bytes, Error> {
     }
     let mut json = Vec::with_capacity(512);
     serde_json::to_writer(&mut json, &Keyed { idempotency_key: key, body })
-        .map_err(|error| Error::invalid(error.to_string()))?;
+        .map_err(|error| Failure::permanent(ErrorKind::Invalid, error.to_string()))?;
     if json.len() >= GATHERED_BYTES_MAX {
-        return Err(Error::invalid("the request is larger than 256 KiB"));
+        return Err(Failure::permanent(ErrorKind::Invalid, "the request is larger than 256 KiB"));
     }
-    Ok(json.into())
+    Ok(json)
 }
 
 struct Item<T> {
-    json: Bytes,
+    json: Vec<u8>,
     caller: oneshot::Sender<Result<T, Failure>>,
 }
 
@@ -71,8 +71,13 @@ impl<T: DeserializeOwned + Send + 'static> Batcher<T> {
         Self { nodes, path, headers, senders_max, queue, places: Semaphore::new(QUEUE_ITEMS_MAX) }
     }
 
-    /// Sends an item from [`encode`] once, in the next batch.
-    pub async fn attempt(self: &Arc<Self>, json: Bytes) -> Result<T, Failure> {
+    /// Sends an item once, in the next batch.
+    pub async fn attempt(
+        self: &Arc<Self>,
+        key: &str,
+        body: &(impl Serialize + Sync),
+    ) -> Result<T, Failure> {
+        let json = encode(key, body)?;
         // The semaphore is never closed, and `take` gives the place back.
         if let Ok(place) = self.places.acquire().await {
             place.forget();
@@ -125,23 +130,25 @@ impl<T: DeserializeOwned + Send + 'static> Batcher<T> {
     async fn send(&self, batch: Vec<Item<T>>) {
         let turn = self.nodes.turn();
         let body = Some(join(&batch));
+        // The next calls get the memory of these items while it is still in the cache.
+        let callers = Vec::from_iter(batch.into_iter().map(|item| item.caller));
         let sent = self.nodes.send(turn, Method::POST, self.path, self.headers.clone(), body).await;
-        match sent.and_then(|response| reply::parse::<T>(&response.body, batch.len())) {
+        match sent.and_then(|response| reply::parse::<T>(&response.body, callers.len())) {
             Ok(results) => {
-                for (item, result) in batch.into_iter().zip(results) {
+                for (caller, result) in callers.into_iter().zip(results) {
                     if let Err(failure) = &result {
                         self.nodes.report(turn, failure);
                     }
                     // The caller may have gone.
-                    let _ = item.caller.send(result);
+                    let _ = caller.send(result);
                 }
             }
             Err(failure) => {
                 self.nodes.report(turn, &failure);
                 // A refusal of the whole batch says nothing about the key of an item.
                 let failure = Failure { is_decision: false, ..failure };
-                for item in batch {
-                    let _ = item.caller.send(Err(failure.clone()));
+                for caller in callers {
+                    let _ = caller.send(Err(failure.clone()));
                 }
             }
         }

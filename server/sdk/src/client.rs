@@ -8,7 +8,7 @@ use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use tokio::sync::Semaphore;
 
-use crate::batch::{self, Batcher};
+use crate::batch::Batcher;
 use crate::limits::{DEADLINE_MAX, REQUESTS_IN_FLIGHT_MAX};
 use crate::nodes::Nodes;
 use crate::retry::{self, Effect, Failure};
@@ -140,11 +140,11 @@ impl Client {
         &self,
         batcher: &Arc<Batcher<T>>,
         key: &str,
-        body: &impl Serialize,
+        body: &(impl Serialize + Sync),
     ) -> Result<T, Error> {
         retry::check_key(key)?;
-        let json = batch::encode(key, body)?;
-        let attempt = || batcher.attempt(json.clone());
+
+        let attempt = || batcher.attempt(key, body);
         retry::run(self.0.deadline, Effect::Idempotent, Some(key), attempt).await
     }
 

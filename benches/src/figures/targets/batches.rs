@@ -3,7 +3,7 @@
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use holdfast_sdk::{BookingRequest, Client, Guest, Payment};
+use holdfast_sdk::{BookingRequest, Client, Guest, HoldRequest, Line, Payment};
 use holdfast_server::auth::Role;
 use tokio::task::JoinSet;
 
@@ -157,14 +157,16 @@ async fn caller(
     until: Instant,
 ) -> anyhow::Result<u64> {
     let mut count = 0;
+    let mut stay = HoldRequest::new("", "", "", vec![Line::new("", "", 2)]);
+    stay.ttl_s = Some(TTL_S);
     while now() < until {
-        let stay = catalogue.request(Stay::draw(&mut dice), TTL_S);
+        catalogue.fill(&mut stay, Stay::draw(&mut dice));
         if work == Work::Hold {
             client.hold(&stay).await?;
         } else {
             let guest = Guest::new("Somchai Jaidee", format!("{:x}@example.com", dice.next()));
             let payment = Payment::with_token("mock", "tok_ok");
-            client.book(&BookingRequest::for_stay(stay, guest, payment)).await?;
+            client.book(&BookingRequest::for_stay(stay.clone(), guest, payment)).await?;
         }
         count += 1;
     }

@@ -5,7 +5,7 @@ use std::net::SocketAddr;
 use anyhow::{Context, ensure};
 use holdfast_engine::Night;
 use holdfast_engine::civil::LogTimeMs;
-use holdfast_sdk::{HoldRequest, Line};
+use holdfast_sdk::HoldRequest;
 use holdfast_server::clock;
 
 use super::{post, text_field};
@@ -46,6 +46,8 @@ struct Offer {
 pub struct Catalogue {
     offers: Vec<Offer>,
     first: Night,
+    /// The dates from `first` on, as text.
+    nights: Vec<String>,
 }
 
 impl Catalogue {
@@ -80,7 +82,8 @@ impl Catalogue {
             for task in tasks {
                 offers.extend(task.await??);
             }
-            anyhow::Ok(Self { offers, first })
+            let nights = (0..=Year::NIGHTS as u16).map(|it| first.plus(it).to_string()).collect();
+            anyhow::Ok(Self { offers, first, nights })
         })
     }
 
@@ -104,15 +107,14 @@ impl Catalogue {
         )
     }
 
-    /// The same for the Rust client.
-    pub fn request(&self, stay: Stay, ttl_s: u32) -> HoldRequest {
+    /// The same for the Rust client. Overwrites a request that has one line, and allocates nothing.
+    pub fn fill(&self, request: &mut HoldRequest, stay: Stay) {
         let Offer { hotel, room_type, rate_plan } = &self.offers[stay.room_type as usize];
-        let (check_in, check_out) = self.dates(stay);
-        let lines = vec![Line::new(room_type, rate_plan, 2)];
-        let mut request =
-            HoldRequest::new(hotel, check_in.to_string(), check_out.to_string(), lines);
-        request.ttl_s = Some(ttl_s);
-        request
+        request.hotel_id.clone_from(hotel);
+        request.check_in.clone_from(&self.nights[stay.from as usize]);
+        request.check_out.clone_from(&self.nights[(stay.from + stay.nights) as usize]);
+        request.lines[0].room_type_id.clone_from(room_type);
+        request.lines[0].rate_plan_id.clone_from(rate_plan);
     }
 }
 

@@ -255,7 +255,8 @@ impl Shared {
             let room_type = RoomTypeIx(self.room_type_ids.guess(&room_type)?);
             Some((hotel, room_type, RatePlanIx(self.rate_plan_ids.guess(&rate_plan)?), stay))
         });
-        for (hotel, room_type, rate_plan, stay) in guessed.clone() {
+        let guessed = Vec::from_iter(guessed);
+        for &(hotel, room_type, rate_plan, stay) in &guessed {
             self.hotels.prefetch(hotel.0);
             self.prefetch_line(hotel, room_type, rate_plan, stay);
         }

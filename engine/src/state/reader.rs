@@ -231,6 +231,15 @@ impl Shared {
         self.room_type_ids.find(&id, |at| self.room_types.get_full(at).filter(|it| it.id == id))
     }
 
+    /// The position of a hotel's room type. It writes no reference count, which threads would share.
+    #[must_use]
+    pub fn room_type_in(&self, hotel: HotelIx, id: RoomTypeId) -> Option<RoomTypeIx> {
+        self.room_type_ids.find(&id, |at| {
+            let guard = self.room_types.get(at)?;
+            guard.as_ref().filter(|it| it.id == id && it.hotel == hotel).map(|it| it.ix)
+        })
+    }
+
     #[must_use]
     pub fn rate_plan_by_id(&self, id: RatePlanId) -> Option<Arc<RatePlan>> {
         self.rate_plan_ids.find(&id, |at| self.rate_plans.get_full(at).filter(|it| it.id == id))

@@ -79,9 +79,13 @@ impl<'a> Batch<'a> {
         let mut rate_headers = RateHeaders::default();
         let mut exceeded: Option<Problem> = None;
         let mut items = Vec::with_capacity(parsed.len());
+        let all = parsed.len();
+        let mut paid = 1;
         for item in parsed {
-            if !items.is_empty() && exceeded.is_none() {
-                (rate_headers, exceeded) = state.rates.admit(class, address, || who);
+            if items.len() == paid && exceeded.is_none() {
+                let count = rate_headers.next_count(all - paid);
+                (rate_headers, exceeded) = state.rates.admit_many(class, address, count, || who);
+                paid += count.get() as usize;
             }
             items.push(exceeded.clone().map_or(item, Err).and_then(|item| {
                 let key = item.key.as_deref();

@@ -132,12 +132,23 @@ impl<C: Clock> Rates<C> {
         address: Option<ClientAddress>,
         who: impl FnOnce() -> Who,
     ) -> (RateHeaders, Option<Problem>) {
+        self.admit_many(class, address, NonZeroU32::MIN, who)
+    }
+
+    /// The same with `count` tokens of each bucket, or none.
+    pub(crate) fn admit_many(
+        &self,
+        class: Class,
+        address: Option<ClientAddress>,
+        count: NonZeroU32,
+        who: impl FnOnce() -> Who,
+    ) -> (RateHeaders, Option<Problem>) {
         let lane = if class == Class::Booking { &self.bookings } else { &self.others };
         let mut left = None;
         let mut described = &lane.for_nobody;
         let mut refused = lane.address.as_ref().zip(address).and_then(|(policy, address)| {
             let address = address.subscriber();
-            let refused = self.take(policy, self.hasher.hash_one(address), &mut left);
+            let refused = self.take(policy, self.hasher.hash_one(address), count, &mut left);
             self.busiest.look_at(address, refused.is_some());
             refused
         });
@@ -157,25 +168,32 @@ impl<C: Clock> Rates<C> {
                     (lane.agent.as_ref(), id)
                 }
             };
-            refused =
-                policy.and_then(|policy| self.take(policy, self.hasher.hash_one(id), &mut left));
+            refused = policy
+                .and_then(|policy| self.take(policy, self.hasher.hash_one(id), count, &mut left));
         }
         (RateHeaders { policy: described.clone(), left }, refused)
     }
 
-    /// Takes one token. Keeps the remaining count in `left` if it is lower than that of the
+    /// Takes tokens. Keeps the remaining count in `left` if it is lower than that of the
     /// previous bucket.
-    fn take(&self, policy: &Policy<C>, key: u64, left: &mut Option<Left>) -> Option<Problem> {
-        match policy.limiter.check_key(&key) {
-            Ok(state) => {
+    fn take(
+        &self,
+        policy: &Policy<C>,
+        key: u64,
+        count: NonZeroU32,
+        left: &mut Option<Left>,
+    ) -> Option<Problem> {
+        match policy.limiter.check_key_n(&key, count) {
+            Ok(Ok(state)) => {
                 let now = policy.left(state.remaining_burst_capacity());
                 if left.as_ref().is_none_or(|other| now.remaining < other.remaining) {
                     *left = Some(now);
                 }
                 None
             }
-            Err(until) => {
-                let wait = until.wait_time_from(self.clock.now());
+            refused => {
+                let until = refused.ok().and_then(Result::err);
+                let wait = until.map(|it| it.wait_time_from(self.clock.now())).unwrap_or_default();
                 *left = Some(policy.left(0));
                 Some(policy.exceeded(wait))
             }
@@ -184,6 +202,14 @@ impl<C: Clock> Rates<C> {
 }
 
 impl RateHeaders {
+    /// How many of `wanted` tokens to ask for next: at most an eighth of what is left, so that the
+    /// last ones go singly and concurrent requests find theirs too.
+    pub(crate) fn next_count(&self, wanted: usize) -> NonZeroU32 {
+        let spare = self.left.as_ref().map_or(0, |left| left.remaining / 8);
+        NonZeroU32::new(spare.min(u32::try_from(wanted).unwrap_or(spare)))
+            .unwrap_or(NonZeroU32::MIN)
+    }
+
     /// Adds the headers to a reply, unless it has them: a batch knows what its items have left.
     pub fn write(self, headers: &mut HeaderMap) {
         let left = self.left.as_ref().and_then(Left::header);

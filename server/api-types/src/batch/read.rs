@@ -74,7 +74,7 @@ impl<'de, T: Deserialize<'de>> Visitor<'de> for ItemsVisitor<T> {
     }
 
     fn visit_seq<A: SeqAccess<'de>>(self, mut list: A) -> Result<Items<T>, A::Error> {
-        let mut items = Vec::new();
+        let mut items = Vec::with_capacity(BATCH_ITEMS_MAX);
         while let Some(item) = list.next_element::<T>()? {
             items.push(item);
             if items.len() > BATCH_ITEMS_MAX {

@@ -19,6 +19,17 @@ use holdfast_marketplace::permissions::Operation;
 use holdfast_marketplace::{Done, OnBehalfOf};
 use http::StatusCode;
 
+/// An item that is checked as soon as it is parsed, so that all items use the same memory for texts.
+#[derive(serde::Deserialize)]
+#[serde(from = "HoldBody")]
+struct CheckedHold(Result<HoldDraft, Problem>);
+
+impl From<HoldBody> for CheckedHold {
+    fn from(body: HoldBody) -> Self {
+        Self(body.check())
+    }
+}
+
 /// Hold rooms in a batch
 ///
 /// Each item is a request to `POST /v1/holds` with its key, and is decided alone. Its result has the
@@ -30,7 +41,7 @@ pub async fn holds(
     AnyPrincipal(principal): AnyPrincipal,
     request: Request,
 ) -> Result<Response, Problem> {
-    let (batch, items) = Batch::read::<HoldBody>(
+    let (batch, items) = Batch::read::<CheckedHold>(
         &state,
         &principal,
         request,
@@ -40,8 +51,8 @@ pub async fn holds(
     .await?;
     let mut checked = Vec::with_capacity(items.len());
     for item in items {
-        checked.push(item.and_then(|(key, body)| {
-            let draft = body.check()?;
+        checked.push(item.and_then(|(key, CheckedHold(draft))| {
+            let draft = draft?;
             let idempotency = batch.bind(key, &draft.meaning());
             Ok((draft, idempotency))
         }));

@@ -42,10 +42,55 @@ pub struct Claim {
 
 impl Drop for Claim {
     fn drop(&mut self) {
+        self.running.lock().release(self.key);
+    }
+}
+
+/// The same for the keys of a batch.
+pub(crate) struct Claims<'a> {
+    running: &'a Mutex<Running>,
+    keys: Vec<u128>,
+}
+
+impl Claims<'_> {
+    /// Releases one of the keys early.
+    pub fn release(&mut self, key: u128) {
+        if let Some(at) = self.keys.iter().position(|own| *own == key) {
+            self.running.lock().release(self.keys.swap_remove(at));
+        }
+    }
+}
+
+impl Drop for Claims<'_> {
+    fn drop(&mut self) {
         let mut running = self.running.lock();
-        running.keys.remove(&self.key);
-        if let Some(owner) = Idempotency::owner_of(self.key)
-            && let Entry::Occupied(mut count) = running.of_owners.entry(owner)
+        self.keys.iter().for_each(|key| running.release(*key));
+    }
+}
+
+impl Running {
+    fn claim(&mut self, key: u128) -> Result<(), Error> {
+        if self.keys.len() >= KEYS_IN_FLIGHT_MAX {
+            return Err(Error::Unavailable(Unavailable::Busy { retry_after_s: 1 }));
+        }
+        if !self.keys.insert(key) {
+            return Err(KeyError::InProgress.into());
+        }
+        if let Some(owner) = Idempotency::owner_of(key) {
+            let count = self.of_owners.entry(owner).or_insert(0);
+            if *count >= share_of(owner) {
+                self.keys.remove(&key);
+                return Err(KeyError::ShareRunning.into());
+            }
+            *count += 1;
+        }
+        Ok(())
+    }
+
+    fn release(&mut self, key: u128) {
+        self.keys.remove(&key);
+        if let Some(owner) = Idempotency::owner_of(key)
+            && let Entry::Occupied(mut count) = self.of_owners.entry(owner)
         {
             *count.get_mut() -= 1;
             if *count.get() == 0 {
@@ -63,23 +108,20 @@ impl InFlight {
     /// Refuses if another request has the key, if the principal has too many in flight, or if there
     /// are too many in total.
     pub fn claim(&self, key: u128) -> Result<Claim, Error> {
-        let mut running = self.running.lock();
-        let Running { keys, of_owners } = &mut *running;
-        if keys.len() >= KEYS_IN_FLIGHT_MAX {
-            return Err(Error::Unavailable(Unavailable::Busy { retry_after_s: 1 }));
-        }
-        if !keys.insert(key) {
-            return Err(KeyError::InProgress.into());
-        }
-        if let Some(owner) = Idempotency::owner_of(key) {
-            let count = of_owners.entry(owner).or_insert(0);
-            if *count >= share_of(owner) {
-                keys.remove(&key);
-                return Err(KeyError::ShareRunning.into());
-            }
-            *count += 1;
-        }
+        self.running.lock().claim(key)?;
         Ok(Claim { running: Arc::clone(&self.running), key })
+    }
+
+    /// Claims the keys of items under one lock. Takes out and returns the items that are refused.
+    pub(crate) fn claim_all<T>(
+        &self,
+        items: &mut Vec<T>,
+        key_of: impl Fn(&T) -> u128,
+    ) -> (Claims<'_>, Vec<T>) {
+        let mut running = self.running.lock();
+        let refused = items.extract_if(.., |item| running.claim(key_of(item)).is_err()).collect();
+        drop(running);
+        (Claims { running: &self.running, keys: items.iter().map(key_of).collect() }, refused)
     }
 }
 

@@ -14,7 +14,6 @@ use super::request::HoldRequest;
 use super::{Held, held};
 use crate::app::{App, Done, OnBehalfOf};
 use crate::batch::{Results, Round, in_order, waves};
-use crate::idempotency::Begun;
 use crate::stages::{self, Stage};
 
 /// An item with its position in the batch.
@@ -34,19 +33,19 @@ impl OnBehalfOf<'_> {
         in_order(results)
     }
 
-    async fn hold_wave(self, wave: Vec<Numbered<'_>>, results: &mut Results<Done<Held>>) {
+    async fn hold_wave(self, mut wave: Vec<Numbered<'_>>, results: &mut Results<Done<Held>>) {
         let app = self.app;
         let now = app.now_ms();
         prefetch(app, wave.iter().map(|(_, item)| item.0));
-        let mut alone = Vec::new();
+        let (mut claims, mut alone) = app.in_flight().claim_all(&mut wave, |(_, item)| item.1.key);
         // Pricing prefetches what admission reads.
         let mut priced = Vec::with_capacity(wave.len());
         for item in wave {
             let (draft, key) = *item.1;
-            if let Ok(Begun::First(claim)) = app.begin(key)
+            if !app.reader().has_answer(key.key)
                 && let Ok(request) = self.resolve(draft, now)
             {
-                priced.push((item, claim, request));
+                priced.push((item, request));
             } else {
                 alone.push(item);
             }
@@ -54,16 +53,16 @@ impl OnBehalfOf<'_> {
         stages::enter(Stage::Admission);
         let mut round = Round::with_capacity(priced.len());
         let mut admitted = Vec::with_capacity(priced.len());
-        let mut claims = Vec::with_capacity(priced.len());
-        for (item, claim, request) in priced {
+
+        for (item, request) in priced {
             let (_, key) = *item.1;
             if request.join_round(app, key, now, &mut round) {
                 admitted.push(item);
-                claims.push(claim);
             } else {
                 alone.push(item);
             }
         }
+        alone.iter().for_each(|(_, item)| claims.release(item.1.key));
         // The round is polled first.
         let (outcomes, others) = join(round.submit(app), self.hold_each(alone)).await;
         drop(claims);

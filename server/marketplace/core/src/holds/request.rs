@@ -133,13 +133,12 @@ pub(crate) fn rate_plan_of(
     let reader = app.reader();
     let room_type = named
         .room_type
-        .and_then(|id| reader.room_type_by_id(id))
-        .filter(|room_type| room_type.hotel == hotel.ix)
+        .and_then(|id| reader.room_type_in(hotel.ix, id))
         .ok_or(Error::LineNotFound { line, thing: Thing::RoomType })?;
     named
         .rate_plan
         .and_then(|id| reader.rate_plan_by_id(id))
-        .filter(|rate_plan| rate_plan.room_type == room_type.ix)
+        .filter(|rate_plan| rate_plan.room_type == room_type)
         .ok_or(Error::LineNotFound { line, thing: Thing::RatePlan })
 }
 

@@ -55,7 +55,8 @@ pub fn load_from<R: Read + Send>(mut reader: Reader<R>, able: Able) -> Result<Lo
     let (summary, loading) = thread::scope(|scope| {
         let decoders = (0..threads()).map(|_| {
             let (blocks, checked) = sync_channel(BLOCKS_AHEAD);
-            let (pieces, incoming) = sync_channel(BLOCKS_AHEAD);
+            // The decoders go on while the caller's thread places the hotels.
+            let (pieces, incoming) = sync_channel(4 * BLOCKS_AHEAD);
             // If loading has stopped, this thread stops too. The reading thread continues alone.
             scope.spawn(move || {
                 checked.iter().try_for_each(|block| pieces.send(Piece::of(block, state)).ok())
@@ -114,11 +115,7 @@ impl Piece {
         Ok(match block.part {
             Part::Archived => Self::Archived(block.bytes),
             Part::Feed => Self::Feed(block.bytes),
-            part => {
-                let mut decoded = Decoded::of(part, block.bytes)?;
-                decoded.store_early(state);
-                Self::Decoded(decoded)
-            }
+            part => Self::Decoded(Decoded::for_state(part, block.bytes, state)?),
         })
     }
 }

@@ -25,7 +25,11 @@ impl<C> Decode<C> for Text {
     /// As derived, but the standard library checks Thai so slowly that a start would notice.
     fn decode<D: Decoder<Context = C>>(decoder: &mut D) -> Result<Self, DecodeError> {
         let bytes = Vec::<u8>::decode(decoder)?;
-        let th = simdutf8::basic::from_utf8(&bytes).map_err(|_| DecodeError::Other("not UTF-8"))?;
+        // `simdutf8` leaves less than 64 bytes to the standard library.
+        let mut padded = [0; 64];
+        let is_short = padded.get_mut(..bytes.len()).map(|it| it.copy_from_slice(&bytes)).is_some();
+        let th = simdutf8::basic::from_utf8(if is_short { &padded } else { &bytes }).ok();
+        let th = th.and_then(|th| th.get(..bytes.len())).ok_or(DecodeError::Other("not UTF-8"))?;
         Ok(Self { th: th.to_owned(), en: String::decode(decoder)? })
     }
 }

@@ -24,17 +24,17 @@ use crate::prefetch::prefetch;
 use crate::storage::{Arena, Aside, Slot};
 use crate::sync::{AtomicU32, AtomicU64, SCHEDULED};
 
-/// Rows of one segment. 8,192 × 752 nights × 8 bytes = 49 MB of address space; memory is used one
+/// Rows of one segment. 16,384 × 752 nights × 8 bytes = 99 MB of address space; memory is used one
 /// page at a time, as nights are first written.
-const SEGMENT_ROWS: usize = if SCHEDULED { 4 } else { 8_192 };
+const SEGMENT_ROWS: usize = if SCHEDULED { 4 } else { 16_384 };
 
 /// Nights of a row that lie together: one cache line of 64-bit words.
 const TILE: usize = 8;
-/// Rows whose tiles for the same nights lie together.
-const GROUP_ROWS: usize = if SCHEDULED { 4 } else { 256 };
-/// Slots from a tile to the row's next tile. One tile more than the rows need: otherwise all tiles
-/// of a row would fall into the same set of the processor's cache.
-const STRIDE: usize = (GROUP_ROWS + 1) * TILE;
+/// Unused rows after those of a segment: a page and a line. Without them, all tiles of a row would
+/// fall into the same set of the processor's caches.
+const PADDING_ROWS: usize = if SCHEDULED { 1 } else { 129 };
+/// Slots from a tile to the row's next tile.
+const STRIDE: usize = (SEGMENT_ROWS + PADDING_ROWS) * TILE;
 
 /// All calendars of one kind.
 pub struct Rows<A> {
@@ -49,12 +49,14 @@ struct Segment<A> {
     slots: Arena<A>,
     /// The words that do not fit their slots.
     wide: OnceLock<Arena<AtomicU64>>,
+    /// How many blocks of a snapshot have had pages for it.
+    blocks: AtomicU32,
 }
 
 /// One row: the nights of one room type or rate plan.
 pub struct Row<'a, A> {
     segment: &'a Segment<A>,
-    /// From the row's first tile to the end of its group.
+    /// From the row's first tile to the end of its segment.
     slots: &'a [A],
     /// Length of the ring in nights, a multiple of `TILE`.
     ring: usize,
@@ -64,8 +66,7 @@ pub struct Row<'a, A> {
 #[derive(Debug, Clone, Default)]
 pub struct Span {
     ring: usize,
-    /// Slots of a group of rows.
-    group: usize,
+
     /// For each tile: the offset of its nights from the row's start, and their number.
     parts: Vec<(usize, usize)>,
 }
@@ -133,12 +134,13 @@ impl<A: Slot> Rows<A> {
     pub fn grow(&self, row: u32) -> bool {
         let Some(&ring) = self.ring.get() else { return false };
         let Some(segment) = self.segments.get(row as usize / SEGMENT_ROWS) else { return false };
-        let groups = SEGMENT_ROWS / GROUP_ROWS;
+
         segment.get_or_init(|| Segment {
-            slots: Arena::of(groups * group_slots(usize::from(ring))),
+            slots: Arena::of(usize::from(ring) / TILE * STRIDE),
             wide: OnceLock::new(),
+            blocks: AtomicU32::new(0),
         });
-        // Relaxed: only the writer reads it.
+        // Relaxed: for other threads it is only a hint.
         self.grown.fetch_max(row.saturating_add(1), Ordering::Relaxed);
         true
     }
@@ -158,7 +160,7 @@ impl<A: Slot> Rows<A> {
             left -= count;
             at = (at + count) % ring;
         }
-        Span { ring, group: group_slots(ring), parts }
+        Span { ring, parts }
     }
 
     /// The row, if it exists.
@@ -166,29 +168,23 @@ impl<A: Slot> Rows<A> {
     #[inline]
     pub fn row(&self, row: u32) -> Option<Row<'_, A>> {
         let ring = usize::from(*self.ring.get()?);
-        self.row_of(row, ring, group_slots(ring))
+        self.row_of(row, ring)
     }
 
     /// The row, if it exists, for reading it over a span.
     #[must_use]
     #[inline]
     pub fn row_for(&self, row: u32, span: &Span) -> Option<Row<'_, A>> {
-        self.row_of(row, span.ring, span.group)
+        self.row_of(row, span.ring)
     }
 
     #[inline]
-    fn row_of(&self, row: u32, ring: usize, group: usize) -> Option<Row<'_, A>> {
+    fn row_of(&self, row: u32, ring: usize) -> Option<Row<'_, A>> {
         let segment = self.segments.get(row as usize / SEGMENT_ROWS)?.get()?;
-        let row = row as usize % SEGMENT_ROWS;
-        let start = row / GROUP_ROWS * group;
-        let slots = segment.slots.get(start + row % GROUP_ROWS * TILE..start + group)?;
+
+        let slots = segment.slots.get(row as usize % SEGMENT_ROWS * TILE..)?;
         Some(Row { segment, slots, ring })
     }
-}
-
-/// Slots of a group of rows.
-const fn group_slots(ring: usize) -> usize {
-    ring / TILE * STRIDE
 }
 
 impl<'a, A> Row<'a, A> {

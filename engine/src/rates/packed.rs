@@ -43,11 +43,8 @@ const fn unpack(packed: u32) -> u64 {
 
 #[inline]
 #[allow(clippy::cast_possible_truncation)] // The fields of a word that fits have 32 bits.
-const fn pack(word: u64) -> u32 {
-    let bits = word & PRICE
-        | (word >> MIN_ARRIVAL_AT & STAY) << STAY_AT
-        | word >> FLAGS_AT << PACKED_FLAGS_AT;
-    if word & !unpack(WIDE) == 0 { bits as u32 } else { WIDE }
+fn pack(word: u64) -> u32 {
+    if word & !unpack(WIDE) == 0 { PackedRate::narrow(word) as u32 } else { WIDE }
 }
 
 impl Word for PackedRate {
@@ -71,8 +68,15 @@ impl Word for PackedRate {
     }
 
     #[inline]
-    fn narrow(word: u64) -> Option<u64> {
-        Some(pack(word)).filter(|packed| *packed != WIDE).map(u64::from)
+    fn fits(bits: u64) -> bool {
+        pack(bits) != WIDE
+    }
+
+    #[inline]
+    fn narrow(word: u64) -> u64 {
+        word & PRICE
+            | (word >> MIN_ARRIVAL_AT & STAY) << STAY_AT
+            | word >> FLAGS_AT << PACKED_FLAGS_AT
     }
 
     #[inline]

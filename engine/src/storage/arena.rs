@@ -1,7 +1,7 @@
 //! Arenas: memory for calendars. It starts as zeros, never moves, and a page of it costs nothing
 //! until it is written.
 //!
-//! The pages are small, because a huge one would span nights with and without a price (ADR 0012).
+//! Only a start takes huge pages, for nights that most rows are known to have (ADR 0012).
 //! **Invariant**: a slot's address is valid and the same for the arena's whole life.
 #![allow(unsafe_code)] // Zeroed memory from the system, used as a slice of atomics.
 
@@ -50,6 +50,10 @@ mod boxed {
 
         pub fn populate(&self, _: std::ops::Range<usize>) {}
 
+        pub fn use_huge_pages(&self, _: std::ops::Range<usize>) {}
+
+        pub fn use_small_pages(&self) {}
+
         pub fn release(&self, _: std::ops::Range<usize>, _: impl Fn(&A) -> bool) {}
     }
 
@@ -96,18 +100,32 @@ mod mapped {
                 Some(mapping) if start != libc::MAP_FAILED => mapping,
                 _ => handle_alloc_error(Layout::new::<A>()),
             };
-            // SAFETY: advice about exactly the new mapping, which changes no content.
-            unsafe { libc::madvise(start, length, libc::MADV_NOHUGEPAGE) };
-            Self { mapping: (mapping, length), slots: mapping.cast(), len }
+            let arena = Self { mapping: (mapping, length), slots: mapping.cast(), len };
+            arena.use_small_pages();
+            arena
         }
 
         /// Asks the system for the pages of these slots at once. Linux before 5.14 ignores that.
         pub fn populate(&self, slots: Range<usize>) {
+            self.advise(slots, libc::MADV_POPULATE_WRITE);
+        }
+
+        /// Allows the huge pages that lie wholly within these slots.
+        pub fn use_huge_pages(&self, slots: Range<usize>) {
+            self.advise(slots, libc::MADV_HUGEPAGE);
+        }
+
+        /// Allows no further huge pages. They would fill released pages again.
+        pub fn use_small_pages(&self) {
+            self.advise(0..self.len, libc::MADV_NOHUGEPAGE);
+        }
+
+        fn advise(&self, slots: Range<usize>, advice: libc::c_int) {
             let Some(per_page) = page_bytes().map(|bytes| bytes / size_of::<A>()) else { return };
             if let Some(pages) = self.get(slots.start / per_page * per_page..slots.end) {
                 let start = pages.as_ptr().cast_mut().cast();
-                // SAFETY: advice about pages of this mapping, which changes no content.
-                unsafe { libc::madvise(start, size_of_val(pages), libc::MADV_POPULATE_WRITE) };
+                // SAFETY: pages of this mapping. None of the three callers' advice changes content.
+                unsafe { libc::madvise(start, size_of_val(pages), advice) };
             }
         }
 

@@ -7,10 +7,13 @@
 use std::ptr;
 use std::sync::atomic::Ordering;
 
-use super::{GROUP_ROWS, Row, Rows, STRIDE, Span, TILE};
+use super::{PADDING_ROWS, Row, Rows, Span, TILE};
 use crate::civil::Night;
 use crate::storage::{Arena, Slot};
 use crate::sync::AtomicU64;
+
+/// Rows whose past nights return to the system together.
+const GROUP_ROWS: usize = 256;
 
 /// A slot for a word. Only the writer stores.
 pub trait Word: Slot {
@@ -20,10 +23,14 @@ pub trait Word: Slot {
     /// `wide` stores a word that does not fit.
     fn set(&self, word: u64, wide: impl FnOnce());
 
-    /// The word as its slot would hold it, if it fits. Zero stays zero.
-    #[must_use]
-    fn narrow(word: u64) -> Option<u64> {
-        Some(word)
+    /// Whether every word that has only these bits fits a slot.
+    fn fits(_bits: u64) -> bool {
+        true
+    }
+
+    /// A word that fits, as its slot holds it. Zero stays zero.
+    fn narrow(word: u64) -> u64 {
+        word
     }
 
     /// Stores a result of [`Self::narrow`].
@@ -101,7 +108,8 @@ impl<A: Word> Rows<A> {
             }
             let end = row.place(slot) + 1;
             if ends_group && end.is_multiple_of(TILE) {
-                row.segment.slots.release(end.saturating_sub(STRIDE)..end, |it| row.load(it) == 0);
+                let start = end.saturating_sub((GROUP_ROWS + PADDING_ROWS) * TILE);
+                row.segment.slots.release(start..end, |it| row.load(it) == 0);
             }
         }
     }

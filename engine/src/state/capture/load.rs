@@ -14,7 +14,6 @@ pub use self::decoded::Decoded;
 use self::decoded::{Form, store_pages};
 use super::part::Part;
 use super::{Head, Name};
-use crate::Outcome;
 use crate::block::Block;
 use crate::booking::{Booking, WrappedKey};
 use crate::catalogue::{Hotel, Partner, RatePlan, RoomType};
@@ -28,8 +27,6 @@ use crate::lookup::Lookup;
 use crate::promo::Promo;
 use crate::quote::tax;
 use crate::rates::DatedRules;
-use crate::state::cooling;
-use crate::state::keys::{Key, Stored};
 use crate::state::listing::List;
 use crate::state::owners::{Kept, Stock};
 use crate::state::references::Reference;
@@ -37,6 +34,9 @@ use crate::state::usage::Usage;
 use crate::state::{Bounds, Reader, State, Writer};
 use crate::version::{Able, Lacking, Versioned};
 use crate::waitlist::Entry;
+
+/// Hotels are placed when this part begins, which leaves nothing else to do for the loading thread.
+const PLACED_AT: Part = Part::Rates;
 
 /// Why records do not form a state.
 #[derive(Debug, thiserror::Error)]
@@ -100,7 +100,7 @@ impl State {
 }
 
 impl Loading {
-    /// The unfinished state, for [`Decoded::store_early`] only.
+    /// The unfinished state, for [`Decoded::for_state`] only.
     #[must_use]
     pub fn state(&self) -> Reader {
         self.reader.clone()
@@ -109,6 +109,7 @@ impl Loading {
     /// Adds records of one part. Parts must come in order.
     pub fn put(&mut self, records: Decoded) -> Result<(), LoadError> {
         let part = records.part;
+        let before = self.last;
         match self.last {
             None if part != Part::Head => return Err(LoadError::NoHead),
             Some(Part::Head) if part == Part::Versions => {}
@@ -119,6 +120,9 @@ impl Loading {
             _ => self.last = Some(part),
         }
         let writer = &mut self.writer;
+        if before < Some(PLACED_AT) && self.last >= Some(PLACED_AT) {
+            writer.shared.place_all();
+        }
         records.form.prefetch(&writer.shared);
         let fit = match records.form {
             Form::Hotels(list) => list.into_iter().all(|hotel| writer.load_hotel(hotel)),
@@ -135,9 +139,10 @@ impl Loading {
                 list.into_iter().all(|booking| writer.load_booking(booking))
             }
             Form::Keys(list) => {
-                list.into_iter().for_each(|(key, stored)| writer.load_answer(key, stored));
+                list.into_iter().for_each(|(key, answer)| writer.shared.keys.add(key, answer));
                 true
             }
+            Form::Cold(list) => list.into_iter().all(|record| writer.load_cold(record)),
             Form::Bytes(bytes) => return self.put_bytes(part, &bytes),
         };
         if fit { Ok(()) } else { Err(LoadError::Misfit { part }) }
@@ -263,7 +268,7 @@ impl Loading {
                 writer.adopt_capacity(key);
                 true
             }),
-            Part::Cold => from.put(|record: cooling::Record| writer.load_cold(record)),
+
             _ => reports::put(&shared, from),
         }
     }
@@ -299,7 +304,11 @@ impl Loading {
         for (hotel, list) in self.blocks_of {
             writer.shared.blocks_of.add(hotel, list);
         }
-        writer.shared.place_all();
+        if self.last < Some(PLACED_AT) {
+            writer.shared.place_all();
+        }
+        writer.shared.cells.end_restore();
+        writer.shared.rates.end_restore();
         writer.shared.lookups.bookings.fill(self.lookups);
         writer.skip(writer.index);
         Ok((writer, self.reader))
@@ -364,16 +373,6 @@ impl Writer {
             self.owners.stock_up(partner, Stock::RatePlans);
         }
         shared.grow_rate_plan(at) && shared.rate_plans.push(plan) == Some(at)
-    }
-
-    /// An answer shares its rate plan with the catalogue again, as it did when it was given.
-    fn load_answer(&self, key: Key, mut stored: Stored) {
-        if let Outcome::RatePlan(plan) = &mut stored.outcome
-            && let Some(same) = self.shared.rate_plans.get_full(plan.ix.0).filter(|it| it == plan)
-        {
-            *plan = same;
-        }
-        self.shared.keys.add(key, stored.into());
     }
 
     /// Lists by hotel grow up to the position that a record names, so it must exist.

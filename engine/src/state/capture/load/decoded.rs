@@ -11,10 +11,12 @@ use crate::codec::decode_first;
 use crate::hold::Hold;
 use crate::ids::BookingId;
 use crate::lookup::Lookup;
-use crate::state::Shared;
+use crate::outcome::Outcome;
+use crate::prefetch::prefetch_lines;
 use crate::state::capture::part::decode_page;
-use crate::state::keys::Key;
-use crate::state::keys::Stored;
+use crate::state::keys::{Answer, Key, Stored};
+use crate::state::{Shared, cooling};
+
 use crate::version::Versioned;
 
 /// Successive records of one part, decoded as far as possible without the state. So parts with
@@ -33,7 +35,8 @@ pub(super) enum Form {
     /// Pages of calendars that are not stored yet.
     Pages(Vec<u8>),
     Holds(Vec<Hold>),
-    Keys(Vec<(Key, Stored)>),
+    Cold(Vec<cooling::Record>),
+    Keys(Vec<(Key, Answer)>),
     Bookings(Vec<Arc<Booking>>, Vec<(Lookup, BookingId)>),
     /// Decoded when they are added: they are few or cheap.
     Bytes(Vec<u8>),
@@ -47,26 +50,30 @@ impl Decoded {
             Part::RatePlans => Form::RatePlans(read_all(part, &bytes)?),
             Part::Cells | Part::Rates => Form::Pages(bytes),
             Part::Holds => Form::Holds(read_all(part, &bytes)?),
-            Part::Keys => Form::Keys(read_all(part, &bytes)?),
+            Part::Keys => Form::Keys(read_answers(&bytes, None)?),
             Part::Bookings => {
                 let list: Vec<Arc<Booking>> = read_all(part, &bytes)?;
                 let lookups =
                     list.iter().flat_map(|it| Lookup::of(it).map(|by| (by, it.id))).collect();
                 Form::Bookings(list, lookups)
             }
+            Part::Cold => Form::Cold(read_all(part, &bytes)?),
             _ => Form::Bytes(bytes),
         };
         Ok(Self { part, form })
     }
 
-    /// Stores pages of calendars in the state that is being loaded, if it has their rows already.
-    /// Otherwise [`super::Loading::put`] stores them.
-    pub fn store_early(&mut self, state: &Shared) {
-        if let Form::Pages(bytes) = &mut self.form
-            && store_pages(state, self.part, bytes)
-        {
-            *bytes = Vec::new();
-        }
+    /// The same, with what any thread can do for the state that is being loaded.
+    pub fn for_state(part: Part, bytes: Vec<u8>, state: &Shared) -> Result<Self, LoadError> {
+        let form = match part {
+            // If the state lacks their rows so far, `Loading::put` stores them.
+            Part::Cells | Part::Rates if store_pages(state, part, &bytes) => {
+                Form::Pages(Vec::new())
+            }
+            Part::Keys => Form::Keys(read_answers(&bytes, Some(state))?),
+            _ => return Self::of(part, bytes),
+        };
+        Ok(Self { part, form })
     }
 
     /// Decodes records of [`Part::Versions`] alone.
@@ -88,7 +95,7 @@ impl Form {
             Self::Holds(list) => list.iter().for_each(|it| state.holds.prefetch(&it.terms.id)),
             Self::Keys(list) => list.iter().for_each(|it| state.keys.prefetch(&it.0)),
             Self::Bookings(list, _) => list.iter().for_each(|it| state.bookings.prefetch(&it.id)),
-            Self::Hotels(_) | Self::Pages(_) | Self::Bytes(_) => {}
+            Self::Hotels(_) | Self::Cold(_) | Self::Pages(_) | Self::Bytes(_) => {}
         }
     }
 }
@@ -97,6 +104,8 @@ impl Form {
 pub(super) fn store_pages(state: &Shared, part: Part, mut bytes: &[u8]) -> bool {
     let mut pages = Vec::new();
     while let Some((page, read)) = decode_page(bytes) {
+        // Another processor has read the block, and each head says where the next one is.
+        prefetch_lines::<[u8; 768], 12>(bytes.as_ptr().wrapping_add(4_096).cast());
         pages.push(page);
         bytes = bytes.get(read..).unwrap_or_default();
     }
@@ -108,12 +117,35 @@ pub(super) fn store_pages(state: &Shared, part: Part, mut bytes: &[u8]) -> bool 
         }
 }
 
-fn read_all<T: Decode<()>>(part: Part, mut bytes: &[u8]) -> Result<Vec<T>, LoadError> {
+/// An answer shares its record with the catalogue again, as it did when it was given.
+fn read_answers(bytes: &[u8], state: Option<&Shared>) -> Result<Vec<(Key, Answer)>, LoadError> {
+    read_each(Part::Keys, bytes, |(key, mut stored): (Key, Stored)| {
+        if let Outcome::RatePlan(plan) = &mut stored.outcome
+            && let Some(state) = state
+        {
+            state.rate_plans.prefetch_record::<4>(plan.ix.0.saturating_add(4));
+            if let Some(same) = state.rate_plans.get_full(plan.ix.0).filter(|it| it == plan) {
+                *plan = same;
+            }
+        }
+        (key, stored.into())
+    })
+}
+
+fn read_all<T: Decode<()>>(part: Part, bytes: &[u8]) -> Result<Vec<T>, LoadError> {
+    read_each(part, bytes, |record| record)
+}
+
+fn read_each<T: Decode<()>, U>(
+    part: Part,
+    mut bytes: &[u8],
+    convert: impl Fn(T) -> U,
+) -> Result<Vec<U>, LoadError> {
     let mut records = Vec::new();
     while !bytes.is_empty() {
         let (record, read) =
             decode_first(bytes).map_err(|error| LoadError::Malformed { part, error })?;
-        records.push(record);
+        records.push(convert(record));
         bytes = bytes.get(read..).unwrap_or_default();
     }
     Ok(records)

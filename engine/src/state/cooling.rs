@@ -141,6 +141,7 @@ impl Writer {
 
     /// Stores the answer to a new key, in the bulk lane if its organisation has very many.
     pub(super) fn store_answer(&mut self, key: u128, stored: Stored) {
+        self.shared.note_answer(stored.at_ms, !self.shared.rules().at_least(2));
         let is_bulk = Idempotency::owner_of(key).is_some_and(|owner| {
             !owner.is_guest() && self.owners.count(owner, Kept::Keys) >= self.cooling.keep / 2
         });

@@ -7,6 +7,9 @@ mod answer;
 
 pub(crate) use answer::Answer;
 
+use std::sync::atomic::Ordering;
+
+use super::Shared;
 use super::owners::{Kept as Share, Owners};
 use super::prefetching::COMMANDS_AHEAD;
 use crate::civil::LogTimeMs;
@@ -138,5 +141,26 @@ impl Forgetting {
             forgotten += 1;
         }
         forgotten
+    }
+}
+
+impl Shared {
+    /// Whether the release `8da6aff`, whose keys name no owner, may have given an answer that is
+    /// less than a day old. Otherwise doors need not look for such keys.
+    #[must_use]
+    pub fn may_have_legacy_keys(&self) -> bool {
+        // Relaxed: it is set before the answer is published.
+        self.legacy_keys_until.load(Ordering::Relaxed) != 0
+    }
+
+    /// Called before an answer is stored. Any under rules 1 or from a snapshot may be a legacy one.
+    pub(super) fn note_answer(&self, now: LogTimeMs, may_be_legacy: bool) {
+        let until = &self.legacy_keys_until;
+        // Relaxed: only the writer stores it.
+        if may_be_legacy {
+            until.store(now.saturating_add(KEY_MS_KEPT).0, Ordering::Relaxed);
+        } else if (1..now.0).contains(&until.load(Ordering::Relaxed)) {
+            until.store(0, Ordering::Relaxed);
+        }
     }
 }

@@ -94,6 +94,8 @@ pub struct Shared {
     pub(crate) leaving_records: Live<crate::registry::Key, Arc<OldRecord>>,
     pub(crate) keys: Keys,
     pub(crate) cold: ColdIndex,
+    /// See [`Self::may_have_legacy_keys`]: the log time at which that ends, or 0 afterwards.
+    pub(super) legacy_keys_until: AtomicU64,
     pub(crate) guest_keys: Table<u128, Vec<WrappedKey>>,
     /// Hashed with a secret, because partners choose the names.
     pub(crate) sources: Table<(PartnerId, String), u64, RandomState>,
@@ -153,6 +155,7 @@ impl Shared {
             leaving_records: Live::default(),
             keys: Keys::default(),
             cold: ColdIndex::default(),
+            legacy_keys_until: AtomicU64::new(0),
             guest_keys: Table::default(),
             sources: Table::default(),
             blocks: Table::default(),
@@ -387,6 +390,8 @@ impl Shared {
             summaries: _,
             // Derived from the blocks, which the writer captures or files have.
             cold: _,
+            // A loaded state assumes the worst.
+            legacy_keys_until: _,
             // Not part of the state: the archive has it, or will.
             leaving: _,
             leaving_records: _,

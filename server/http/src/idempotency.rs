@@ -149,7 +149,9 @@ impl ScopedKey {
             return Err(refused("idempotency.invalid"));
         }
         let key = Self::of(principal, &http::Method::POST, path, key);
-        reader.prefetch_answer(key.0);
+        if reader.may_have_legacy_keys() {
+            reader.prefetch_answer(key.0);
+        }
         Ok(key)
     }
 
@@ -162,6 +164,7 @@ impl ScopedKey {
         meaning: &impl Encode,
     ) -> Idempotency {
         let key = self.0;
+        let reader = reader.filter(|reader| reader.may_have_legacy_keys());
         // The release `8da6aff` stored answers under the whole digest. Its fingerprints cannot be
         // computed any more, so the key alone decides.
         if let Some(stored) = reader.and_then(|reader| reader.stored(key)) {

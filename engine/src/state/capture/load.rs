@@ -304,6 +304,7 @@ impl Loading {
         for (hotel, list) in self.blocks_of {
             writer.shared.blocks_of.add(hotel, list);
         }
+        writer.shared.note_answer(writer.now_ms, true);
         if self.last < Some(PLACED_AT) {
             writer.shared.place_all();
         }

@@ -237,3 +237,19 @@ fn an_organisation_with_very_many_answers_shortens_the_life_of_no_other_callers(
         assert_eq!(code(&world.run(Verb::Cold(Cold::Keep(keep)))), Some(Code::Malformed));
     }
 }
+
+#[test]
+fn legacy_keys_are_looked_for_until_a_day_after_the_first_rules_and_after_a_load() {
+    let mut world = World::new();
+    let start = world.now;
+    for (number, after_ms, expected) in
+        [(1, 0, true), (2, KEY_MS_KEPT - 1, true), (3, KEY_MS_KEPT + 1_000, false)]
+    {
+        world.now = start + after_ms;
+        world.run_keyed(number, 0, Verb::Sweep(Sweep::default()));
+        assert_eq!(world.reader.may_have_legacy_keys(), expected, "{after_ms}");
+        world.run(Verb::SetVersion(SetVersion { of: Versioned::Rules, version: 2 }));
+    }
+    let (_, loaded) = load(&records(world.writer.capture().unwrap(), || ())).unwrap();
+    assert!(loaded.may_have_legacy_keys());
+}

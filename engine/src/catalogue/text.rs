@@ -35,3 +35,18 @@ impl<C> Decode<C> for Text {
 }
 
 bincode::impl_borrow_decode!(Text);
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::codec::{decode, encode};
+
+    #[test]
+    fn a_text_of_any_length_is_decoded_unless_it_ends_within_a_letter() {
+        let letters = format!("a{}", "ก".repeat(30));
+        for length in 0..letters.len() {
+            let decoded = decode::<Text>(&encode(&(&letters.as_bytes()[..length], "en")));
+            assert_eq!(decoded.ok().map(|text| text.th).as_deref(), letters.get(..length));
+        }
+    }
+}

@@ -266,7 +266,7 @@ mod tests {
         rows.set_horizon(30);
         assert!(rows.row(0).is_none());
         assert!(rows.grow(0) && rows.grow(19_999));
-        assert!(!rows.grow(24_576), "past the bound");
+        assert!(!rows.grow(32_768), "past the bound");
         let first: *const AtomicU64 = rows.row(0).unwrap().slot(Night(0)).unwrap();
         assert!(rows.grow(9_000));
         assert_eq!(first, std::ptr::from_ref(rows.row(0).unwrap().slot(Night(0)).unwrap()));
@@ -285,5 +285,33 @@ mod tests {
             row.nights(Night(48 * 9 + 46), 5).map(|slot| slot.load(Ordering::Relaxed)).collect();
         assert_eq!(seen, [46, 47, 0, 1, 2]);
         assert_eq!(row.nights(Night(3), 500).count(), 48, "one full ring at most");
+    }
+
+    #[test]
+    fn full_segments_are_restored_in_any_order_and_retire_only_past_nights() {
+        let count = u32::try_from(SEGMENT_ROWS).unwrap() + 64;
+        let rows = Rows::<AtomicU64>::new(count);
+        rows.set_horizon(40);
+        assert!((0..count).all(|row| rows.grow(row)));
+        let places = (0..count).step_by(32).flat_map(|row| (0..5).map(move |tile| (row, 8 * tile)));
+        let word = |row: u32, night: u16| 1 + u64::from(row / 32 * 5) + u64::from(night / 8);
+        let places =
+            Vec::from_iter(places.map(|(row, at)| (row, at, [word(row, at).to_le_bytes()])));
+        // All slots of a page repeat its first word.
+        let bits: [u8; 32] = std::array::from_fn(|row| u8::from(row == 0));
+        let pages = Vec::from_iter(places.iter().map(|(row, at, words)| StoredPage {
+            first_row: *row,
+            first_slot: *at,
+            is_differences: true,
+            bits: &bits,
+            words,
+        }));
+        assert!(pages.chunks(333).rev().all(|block| rows.restore(block)));
+        rows.end_restore();
+        (0..count).for_each(|row| rows.retire(row, Night(0), 17));
+        for row in 0..count {
+            let expected = (0..48).map(|at| if (17..40).contains(&at) { word(row, at) } else { 0 });
+            assert!(rows.row(row).unwrap().words(Night(0), 48).eq(expected), "row {row}");
+        }
     }
 }

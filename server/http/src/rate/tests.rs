@@ -162,3 +162,16 @@ fn without_limits_there_are_no_rate_limit_headers() {
     let (told, refused) = rates.admit(Class::Read, v4(1), || Who::Principal(7));
     assert!(refused.is_none() && told.policy.is_none() && told.left.is_none());
 }
+
+#[test]
+fn tokens_that_are_taken_together_add_up_to_the_burst() {
+    let (rates, _clock) = rates(&Shares { per_agent: 60, ..SHARES });
+    let mut counts = Vec::new();
+    let mut count = NonZeroU32::MIN;
+    while let (headers, None) = rates.admit_many(Class::Hold, v4(1), count, || Who::Agent(7)) {
+        counts.push(count.get());
+        count = headers.next_count(20);
+    }
+    assert_eq!(counts.iter().max(), Some(&20));
+    assert_eq!(counts.iter().sum::<u32>(), 60 * RATE_BURST_S);
+}

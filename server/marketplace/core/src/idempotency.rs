@@ -205,4 +205,20 @@ mod tests {
             assert!(in_flight.running.lock().of_owners.is_empty());
         }
     }
+
+    #[test]
+    fn a_batch_releases_its_own_keys_and_no_others() {
+        let in_flight = InFlight::new();
+        let _before = in_flight.claim(2).unwrap();
+        let mut keys = vec![1, 2, 3];
+        let (mut claims, refused) = in_flight.claim_all(&mut keys, |key| *key);
+        assert_eq!((keys, refused), (vec![1, 3], vec![2]));
+        claims.release(2);
+        claims.release(3);
+        let _after = in_flight.claim(3).unwrap();
+        let free = || [1, 2, 3].map(|key| in_flight.claim(key).is_ok());
+        assert_eq!(free(), [false; 3]);
+        drop(claims);
+        assert_eq!(free(), [true, false, false]);
+    }
 }

@@ -24,7 +24,8 @@ fn resident() -> usize {
 
 #[test]
 fn a_priced_night_takes_twelve_bytes_and_the_others_none() {
-    const ROWS: usize = 512;
+    // Each eight nights end in a page that is partly used, which fewer rows would not outweigh.
+    const ROWS: usize = 2_048;
     // It needs a process of its own, which only nextest gives to every test.
     if std::env::var_os("NEXTEST").is_none() {
         let mut alone = std::process::Command::new(std::env::current_exe().unwrap());

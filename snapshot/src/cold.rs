@@ -71,6 +71,15 @@ impl ArchiveSegment {
         };
         Ok((segment, file))
     }
+
+    fn read_block(
+        &self,
+        file: &mut dyn Input,
+        block: u64,
+    ) -> Result<ColdBlock, ArchiveSegmentError> {
+        let read = ColdBlock::read(file, block, COLD_BLOCK_BYTES_MAX);
+        read.map_err(|error| self.failed(error))?.ok_or_else(|| self.damaged())
+    }
 }
 
 fn groups_of(rows: &[Row]) -> Vec<u8> {
@@ -190,9 +199,7 @@ impl Shelf {
         block: u64,
     ) -> Result<ColdBlock, ArchiveSegmentError> {
         let opened = self.files().open(&self.segment_path(segment));
-        let read =
-            opened.and_then(|mut file| ColdBlock::read(&mut *file, block, COLD_BLOCK_BYTES_MAX));
-        read.map_err(|error| segment.failed(error))?.ok_or_else(|| segment.damaged())
+        segment.read_block(&mut *opened.map_err(|error| segment.failed(error))?, block)
     }
 
     /// Derives the index of a loaded state's cold records from the files that its snapshot lists.
@@ -222,9 +229,7 @@ impl Shelf {
         blocks: &[u64],
     ) -> Result<Vec<Vec<Name>>, ArchiveSegmentError> {
         let names_in = &|file: &mut dyn Input, block: u64| {
-            let read = ColdBlock::read(file, block, COLD_BLOCK_BYTES_MAX);
-            let rows = read.map_err(|error| segment.failed(error))?;
-            Ok(rows.ok_or_else(|| segment.damaged())?.names().collect())
+            Ok(segment.read_block(file, block)?.names().collect())
         };
         thread::scope(|scope| {
             let mut readers = Vec::new();

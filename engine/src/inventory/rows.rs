@@ -66,7 +66,6 @@ pub struct Row<'a, A> {
 #[derive(Debug, Clone, Default)]
 pub struct Span {
     ring: usize,
-
     /// For each tile: the offset of its nights from the row's start, and their number.
     parts: Vec<(usize, usize)>,
 }
@@ -134,7 +133,6 @@ impl<A: Slot> Rows<A> {
     pub fn grow(&self, row: u32) -> bool {
         let Some(&ring) = self.ring.get() else { return false };
         let Some(segment) = self.segments.get(row as usize / SEGMENT_ROWS) else { return false };
-
         segment.get_or_init(|| Segment {
             slots: Arena::of(usize::from(ring) / TILE * STRIDE),
             wide: OnceLock::new(),
@@ -181,7 +179,6 @@ impl<A: Slot> Rows<A> {
     #[inline]
     fn row_of(&self, row: u32, ring: usize) -> Option<Row<'_, A>> {
         let segment = self.segments.get(row as usize / SEGMENT_ROWS)?.get()?;
-
         let slots = segment.slots.get(row as usize % SEGMENT_ROWS * TILE..)?;
         Some(Row { segment, slots, ring })
     }

@@ -143,7 +143,6 @@ impl Client {
         body: &(impl Serialize + Sync),
     ) -> Result<T, Error> {
         retry::check_key(key)?;
-
         let attempt = || batcher.attempt(key, body);
         retry::run(self.0.deadline, Effect::Idempotent, Some(key), attempt).await
     }

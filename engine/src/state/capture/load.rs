@@ -268,7 +268,6 @@ impl Loading {
                 writer.adopt_capacity(key);
                 true
             }),
-
             _ => reports::put(&shared, from),
         }
     }
@@ -347,7 +346,6 @@ impl Writer {
         let Some(zone) = self.zone(&hotel.draft.zone) else { return false };
         Arc::make_mut(&mut hotel).zone = zone;
         shared.hotel_ids.add(&hotel.id, hotel.ix.0);
-
         self.partner_hotels(hotel.partner, hotel.ix);
         self.count_draft(None, &hotel);
         let at = hotel.ix.0;

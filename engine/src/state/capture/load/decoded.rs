@@ -16,7 +16,6 @@ use crate::prefetch::prefetch_lines;
 use crate::state::capture::part::decode_page;
 use crate::state::keys::{Answer, Key, Stored};
 use crate::state::{Shared, cooling};
-
 use crate::version::Versioned;
 
 /// Successive records of one part, decoded as far as possible without the state. So parts with

@@ -53,7 +53,6 @@ impl OnBehalfOf<'_> {
         stages::enter(Stage::Admission);
         let mut round = Round::with_capacity(priced.len());
         let mut admitted = Vec::with_capacity(priced.len());
-
         for (item, request) in priced {
             let (_, key) = *item.1;
             if request.join_round(app, key, now, &mut round) {

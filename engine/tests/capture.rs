@@ -4,8 +4,8 @@
 use std::thread;
 
 use holdfast_engine::ari::{Change, LineOutcome};
-use holdfast_engine::command::{Hold, JoinWaitlist, SetVersion};
-use holdfast_engine::ids::WaitId;
+use holdfast_engine::command::{AddRatePlan, Hold, JoinWaitlist, SetVersion};
+use holdfast_engine::ids::{RatePlanId, WaitId};
 use holdfast_engine::limits::{PRICE_MAX, WAITLIST_OFFER_S_MAX};
 use holdfast_engine::money::Amount;
 use holdfast_engine::state::{Capture, Decoded, LoadError, Part};
@@ -14,7 +14,7 @@ use holdfast_engine::{Batch, Outcome, Reader, State, Verb, Verifier, Versioned, 
 
 use crate::determinism::{log, replay};
 use crate::world::answer::Answer;
-use crate::world::{DAY, HORIZON, World, line, night, stay};
+use crate::world::{DAY, HORIZON, OWNER, World, drafts, line, night, stay};
 
 type Records = Vec<(Part, Vec<u8>)>;
 
@@ -245,4 +245,38 @@ fn wide_rate_words_are_captured_whole_and_in_far_fewer_bytes_under_rules_2() {
         calendars.map(|(_, bytes)| bytes.len()).sum::<usize>()
     });
     assert!(compact * 4 < whole, "{compact} and {whole} bytes");
+}
+
+#[test]
+fn an_answer_with_a_record_of_the_catalogue_is_repeated_after_each_restart() {
+    let (mut world, product) = World::open(1);
+    let id = RatePlanId(world.mint());
+    let add = || {
+        Verb::AddRatePlan(AddRatePlan {
+            id,
+            room_type: product.room_type,
+            principal: OWNER,
+            draft: drafts::rate_plan(),
+        })
+    };
+    let first = world.run_keyed(7, 0x0102, add());
+    assert!(matches!(first, Outcome::RatePlan(_)));
+    for (version, tag) in [(1, 5), (2, u32::MAX), (2, u32::MAX)] {
+        world.run(Verb::SetVersion(SetVersion { of: Versioned::Rules, version }));
+        let digest = world.writer.digest();
+        let records = records(world.writer.capture().unwrap(), || ());
+        let (_, answer) = records.iter().find(|it| it.0 == Part::Keys).unwrap();
+        assert_eq!(answer[32..36], tag.to_le_bytes(), "after the key and the fingerprint");
+        assert!(Decoded::of(Part::Keys, answer[..answer.len() - 9].to_vec()).is_err());
+        (world.writer, world.reader) = load(&records).unwrap();
+        assert_eq!(world.writer.digest(), digest);
+        assert_eq!(
+            format!("{:?}", world.run_keyed(7, 0x0102, add())),
+            format!("Replayed({first:?})")
+        );
+        assert_eq!(
+            world.run_keyed(7, 0x0201, add()).refusal().unwrap().code.name(),
+            "idempotency.key_reused"
+        );
+    }
 }

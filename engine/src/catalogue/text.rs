@@ -1,6 +1,7 @@
 //! Text in the languages of the product.
 
 use bincode::de::Decoder;
+use bincode::de::read::Reader;
 use bincode::error::DecodeError;
 
 use crate::codec::{Decode, Encode};
@@ -24,14 +25,25 @@ impl Text {
 impl<C> Decode<C> for Text {
     /// As derived, but the standard library checks Thai so slowly that a start would notice.
     fn decode<D: Decoder<Context = C>>(decoder: &mut D) -> Result<Self, DecodeError> {
-        let bytes = Vec::<u8>::decode(decoder)?;
-        // `simdutf8` leaves less than 64 bytes to the standard library.
-        let mut padded = [0; 64];
-        let is_short = padded.get_mut(..bytes.len()).map(|it| it.copy_from_slice(&bytes)).is_some();
-        let th = simdutf8::basic::from_utf8(if is_short { &padded } else { &bytes }).ok();
-        let th = th.and_then(|th| th.get(..bytes.len())).ok_or(DecodeError::Other("not UTF-8"))?;
-        Ok(Self { th: th.to_owned(), en: String::decode(decoder)? })
+        Ok(Self { th: decode_string(decoder)?, en: decode_string(decoder)? })
     }
+}
+
+/// Needs a decoder of a slice, as all of [`crate::codec`] are.
+fn decode_string(decoder: &mut impl Decoder) -> Result<String, DecodeError> {
+    let length = usize::decode(decoder)?;
+    decoder.claim_bytes_read(length)?;
+    let reader = decoder.reader();
+    let Some(bytes) = reader.peek_read(length) else {
+        return Err(DecodeError::UnexpectedEnd { additional: length });
+    };
+    // `simdutf8` leaves less than 64 bytes to the standard library.
+    let mut padded = [0; 64];
+    let is_short = padded.get_mut(..length).map(|it| it.copy_from_slice(bytes)).is_some();
+    let text = simdutf8::basic::from_utf8(if is_short { &padded } else { bytes }).ok();
+    let text = text.and_then(|text| text.get(..length)).map(str::to_owned);
+    reader.consume(length);
+    text.ok_or(DecodeError::Other("not UTF-8"))
 }
 
 bincode::impl_borrow_decode!(Text);

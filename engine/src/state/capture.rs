@@ -33,7 +33,7 @@ use crate::codec::{Encode, encode_into};
 use crate::command::Principal;
 use crate::event::Position;
 use crate::ids::{BlockId, HoldId, WaitId};
-use crate::inventory::{Page, Rows, Word};
+use crate::inventory::{Rows, Word};
 use crate::state::closures::Closures;
 use crate::storage::{Kept, Marked, Table};
 use crate::sync::AtomicU32;
@@ -188,14 +188,12 @@ struct Out<F> {
 
 impl<E, F: FnMut(Part, &[u8]) -> Result<(), E>> Out<F> {
     fn put(&mut self, part: Part, record: &impl Encode) -> Result<(), E> {
-        self.bytes.clear();
-        encode_into(record, &mut self.bytes);
-        (self.put)(part, &self.bytes)
+        self.put_with(part, |bytes| encode_into(record, bytes))
     }
 
-    fn page(&mut self, part: Part, page: Page, as_differences: bool) -> Result<(), E> {
+    fn put_with(&mut self, part: Part, encode: impl FnOnce(&mut Vec<u8>)) -> Result<(), E> {
         self.bytes.clear();
-        part::encode_page(page, as_differences, &mut self.bytes);
+        encode(&mut self.bytes);
         (self.put)(part, &self.bytes)
     }
 
@@ -272,9 +270,13 @@ impl Capture {
         rows: &Rows<impl Word>,
         out: &mut Out<impl FnMut(Part, &[u8]) -> Result<(), E>>,
     ) -> Result<(), E> {
-        let as_differences =
-            self.versions.iter().any(|&(of, version)| of == Versioned::Rules && version >= 2);
-        rows.captured(self.number, |page| out.page(part, page, as_differences))
+        rows.captured(self.number, |page| {
+            out.put_with(part, |bytes| part::encode_page(page, self.has_rules_2(), bytes))
+        })
+    }
+
+    fn has_rules_2(&self) -> bool {
+        self.versions.iter().any(|&(of, version)| of == Versioned::Rules && version >= 2)
     }
 
     fn write_stays<E>(
@@ -283,7 +285,9 @@ impl Capture {
     ) -> Result<(), E> {
         let (n, shared) = (self.number, &self.shared);
         shared.holds.captured(n, |_, hold| out.put(Part::Holds, &hold.unpack()))?;
-        shared.keys.captured(n, |key, stored| out.put(Part::Keys, &(key, stored.unpack())))?;
+        shared.keys.captured(n, |key, answer| {
+            out.put_with(Part::Keys, |bytes| answer.encode(*key, self.has_rules_2(), bytes))
+        })?;
         shared.bookings.captured(n, |_, booking| out.put(Part::Bookings, booking))?;
         shared.bookings_of.captured(n, |of, list: &Listing| {
             let first = u64::try_from(list.first()).unwrap_or(u64::MAX);

@@ -52,10 +52,14 @@ impl StoredPage<'_> {
         let [_, values @ ..] = values;
         let mut value = 0;
         let mut any = 0;
-        for (converted, word) in values.iter_mut().zip(self.words) {
+        for (whole, word) in values.iter_mut().zip(self.words) {
             value = (value & kept) ^ u64::from_le_bytes(*word);
-            any |= value;
-            *converted = convert(value);
+            *whole = value;
+        }
+        // Apart from the first loop, this one is vectorised.
+        for value in values.get_mut(..self.words.len()).unwrap_or_default() {
+            any |= *value;
+            *value = convert(*value);
         }
         any
     }

@@ -138,7 +138,9 @@ pub fn decode_page(bytes: &[u8]) -> Option<(StoredPage<'_>, usize)> {
     if !count.is_multiple_of(8) && bits.last()? >> (count % 8) != 0 {
         return None;
     }
-    let stored: usize = bits.iter().map(|bits| bits.count_ones() as usize).sum();
+    let (eights, others) = bits.as_chunks();
+    let eights = eights.iter().map(|bits| u64::from_le_bytes(*bits).count_ones());
+    let stored = eights.chain(others.iter().map(|bits| bits.count_ones())).sum::<u32>() as usize;
     let page = StoredPage {
         first_row: u32::from_le_bytes([a, b, c, d]),
         first_slot: u16::from_le_bytes([e, f]),

@@ -4,14 +4,18 @@
 
 use std::sync::Arc;
 
-use super::Stored;
+use super::{Key, Stored};
 use crate::booking::Booking;
 use crate::civil::LogTimeMs;
+use crate::codec::{self, decode_body, decode_first, encode_into};
 use crate::hold::Terms;
 use crate::ids::HoldId;
 use crate::outcome::Outcome;
 use crate::prefetch::{prefetch, prefetch_count};
-use crate::refusal::Refusal;
+use crate::refusal::{Code, Refusal};
+
+/// In a snapshot, in place of an outcome's tag: the outcome follows as a list of bytes.
+const ENCODED: u32 = u32::MAX;
 
 /// A packed [`Stored`].
 #[derive(Debug, Clone)]
@@ -35,6 +39,9 @@ enum Packed {
     Booked(Arc<Booking>),
     Refused(Arc<Refusal>),
     Other(Box<Outcome>),
+    /// A record of the catalogue, as a snapshot had it. Those are slow to decode, and rarely repeated.
+    #[allow(clippy::box_collection, reason = "a wide pointer would not fit")]
+    Encoded(Box<Vec<u8>>),
 }
 
 impl From<Stored> for Answer {
@@ -65,8 +72,37 @@ impl Answer {
             Packed::Booked(booking) => Outcome::Booked(booking),
             Packed::Refused(refusal) => Outcome::Refused(refusal),
             Packed::Other(outcome) => *outcome,
+            Packed::Encoded(bytes) => {
+                decode_body(&bytes).unwrap_or_else(|_| Code::Invariant.into())
+            }
         };
         Stored { fingerprint: u128::from_le_bytes(fingerprint), outcome, at_ms }
+    }
+
+    /// Writes a snapshot's record. Only builds with rules 2 read what `may_stay_encoded` allows.
+    pub fn encode(&self, key: Key, may_stay_encoded: bool, out: &mut Vec<u8>) {
+        let mut put =
+            |bytes: &[u8]| encode_into(&(key, self.fingerprint, ENCODED, bytes, self.at_ms), out);
+        match &self.outcome {
+            Packed::Encoded(bytes) if may_stay_encoded => put(bytes),
+            Packed::Other(outcome) if may_stay_encoded && is_of_catalogue(outcome) => {
+                let mut bytes = Vec::with_capacity(512);
+                encode_into(outcome, &mut bytes);
+                put(&bytes);
+            }
+            _ => encode_into(&(key, self.unpack()), out),
+        }
+    }
+
+    /// Reads the first record that [`Self::encode`] wrote, and returns its length too.
+    pub fn decode(bytes: &[u8]) -> Result<((Key, Self), usize), codec::Error> {
+        let ((key, fingerprint, tag), head): ((Key, _, u32), _) = decode_first(bytes)?;
+        if tag != ENCODED {
+            let ((key, stored), read) = decode_first::<(Key, Stored)>(bytes)?;
+            return Ok(((key, stored.into()), read));
+        }
+        let ((outcome, at_ms), read) = decode_first(bytes.get(head..).unwrap_or_default())?;
+        Ok(((key, Self { fingerprint, at_ms, outcome: Packed::Encoded(outcome) }), head + read))
     }
 
     /// The hold that was made, if that is the answer.
@@ -87,6 +123,11 @@ impl Answer {
             Packed::Booked(booking) => prefetch_count(booking),
             Packed::Refused(refusal) => prefetch_count(refusal),
             Packed::Other(outcome) => prefetch(&raw const **outcome),
+            Packed::Encoded(bytes) => prefetch(&raw const **bytes),
         }
     }
+}
+
+const fn is_of_catalogue(outcome: &Outcome) -> bool {
+    matches!(outcome, Outcome::Hotel(_) | Outcome::RoomType(_) | Outcome::RatePlan(_))
 }

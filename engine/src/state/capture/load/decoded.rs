@@ -7,14 +7,13 @@ use bincode::Decode;
 use super::{LoadError, Part};
 use crate::booking::Booking;
 use crate::catalogue::{Hotel, RatePlan, RoomType};
-use crate::codec::decode_first;
+use crate::codec::{self, decode_first};
 use crate::hold::Hold;
 use crate::ids::BookingId;
 use crate::lookup::Lookup;
-use crate::outcome::Outcome;
 use crate::prefetch::prefetch_lines;
 use crate::state::capture::part::decode_page;
-use crate::state::keys::{Answer, Key, Stored};
+use crate::state::keys::{Answer, Key};
 use crate::state::{Shared, cooling};
 use crate::version::Versioned;
 
@@ -49,7 +48,7 @@ impl Decoded {
             Part::RatePlans => Form::RatePlans(read_all(part, &bytes)?),
             Part::Cells | Part::Rates => Form::Pages(bytes),
             Part::Holds => Form::Holds(read_all(part, &bytes)?),
-            Part::Keys => Form::Keys(read_answers(&bytes, None)?),
+            Part::Keys => Form::Keys(read_each(part, &bytes, Answer::decode)?),
             Part::Bookings => {
                 let list: Vec<Arc<Booking>> = read_all(part, &bytes)?;
                 let lookups =
@@ -64,15 +63,10 @@ impl Decoded {
 
     /// The same, with what any thread can do for the state that is being loaded.
     pub fn for_state(part: Part, bytes: Vec<u8>, state: &Shared) -> Result<Self, LoadError> {
-        let form = match part {
-            // If the state lacks their rows so far, `Loading::put` stores them.
-            Part::Cells | Part::Rates if store_pages(state, part, &bytes) => {
-                Form::Pages(Vec::new())
-            }
-            Part::Keys => Form::Keys(read_answers(&bytes, Some(state))?),
-            _ => return Self::of(part, bytes),
-        };
-        Ok(Self { part, form })
+        // If the state lacks their rows so far, `Loading::put` stores them.
+        let is_stored =
+            matches!(part, Part::Cells | Part::Rates) && store_pages(state, part, &bytes);
+        Self::of(part, if is_stored { Vec::new() } else { bytes })
     }
 
     /// Decodes records of [`Part::Versions`] alone.
@@ -116,35 +110,19 @@ pub(super) fn store_pages(state: &Shared, part: Part, mut bytes: &[u8]) -> bool 
         }
 }
 
-/// An answer shares its record with the catalogue again, as it did when it was given.
-fn read_answers(bytes: &[u8], state: Option<&Shared>) -> Result<Vec<(Key, Answer)>, LoadError> {
-    read_each(Part::Keys, bytes, |(key, mut stored): (Key, Stored)| {
-        if let Outcome::RatePlan(plan) = &mut stored.outcome
-            && let Some(state) = state
-        {
-            state.rate_plans.prefetch_record::<4>(plan.ix.0.saturating_add(4));
-            if let Some(same) = state.rate_plans.get_full(plan.ix.0).filter(|it| it == plan) {
-                *plan = same;
-            }
-        }
-        (key, stored.into())
-    })
-}
-
 fn read_all<T: Decode<()>>(part: Part, bytes: &[u8]) -> Result<Vec<T>, LoadError> {
-    read_each(part, bytes, |record| record)
+    read_each(part, bytes, decode_first)
 }
 
-fn read_each<T: Decode<()>, U>(
+fn read_each<T>(
     part: Part,
     mut bytes: &[u8],
-    convert: impl Fn(T) -> U,
-) -> Result<Vec<U>, LoadError> {
+    decode: impl Fn(&[u8]) -> Result<(T, usize), codec::Error>,
+) -> Result<Vec<T>, LoadError> {
     let mut records = Vec::new();
     while !bytes.is_empty() {
-        let (record, read) =
-            decode_first(bytes).map_err(|error| LoadError::Malformed { part, error })?;
-        records.push(convert(record));
+        let (record, read) = decode(bytes).map_err(|error| LoadError::Malformed { part, error })?;
+        records.push(record);
         bytes = bytes.get(read..).unwrap_or_default();
     }
     Ok(records)

@@ -153,6 +153,7 @@ pub async fn start(config: Config, on_progress: Option<OnProgress>) -> Result<Se
 }
 
 async fn start_parts(config: Config, on_progress: Option<OnProgress>) -> Result<Server, Error> {
+    tokio::task::spawn_blocking(holdfast_api::prepare);
     recorder::metrics();
     let mut data_dir = DataDir::open_in(&config.data_dir, config.cluster.as_ref())?;
     if let Some(token) = &config.transport.ops_token {

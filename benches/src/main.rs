@@ -53,6 +53,7 @@ usage: bench [OPTION...] [NAME...]
   scale     memory, requests, snapshots and starts up to 200,000 hotels and 10 million bookings, and reads with
             learners; it needs 20 GiB of memory and 45 GB of disk, so only where it is named; or one of its groups:
             scale-hotels, scale-bookings, scale-reads
+  restart   a snapshot and starts of a node with the demo's 2,000 hotels
   engine    holds a second in memory, on one core and on two
   parts     the engine part by part: cells alone, growth, retirement, a partner's writes
   admission rooms set aside and refused, on one core and on two
@@ -134,6 +135,7 @@ const NODE_FIGURES: &[&str] = if cfg!(feature = "node") {
         "targets-bookings",
         "targets-availability",
         "targets-flash",
+        "restart",
         "lasting",
         "scale-hotels",
         "scale-bookings",

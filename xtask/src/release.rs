@@ -12,7 +12,7 @@ use crate::{cargo, soak};
 
 /// The benchmarks that the build is optimised for. What they do not run is optimised for size.
 const LOAD: &str =
-    "targets http ari engine parts search explain calendar verify snapshot durable feed";
+    "targets http ari engine parts search explain calendar verify snapshot restart durable feed";
 
 /// Counters keep functions that nobody calls, and some of those name the parts of RocksDB that
 /// `xtask/cxx/c++` leaves out.

@@ -55,7 +55,7 @@ pub fn run(
     let minutes = minutes.unwrap_or(if name == "lasting" { 70 } else { 5 });
     let setup = Setup { scale, scratch, builds, minutes };
     match name {
-        "scale-hotels" | "scale-bookings" | "scale-reads" => scale::run(&setup, name),
+        "restart" | "scale-hotels" | "scale-bookings" | "scale-reads" => scale::run(&setup, name),
         "targets-single" => single::run(&setup),
         "targets-batches" => batches::holds(&setup),
         "targets-bookings" => batches::bookings(&setup),

@@ -46,6 +46,7 @@ pub fn run(setup: &Setup<'_>, group: &str) -> anyhow::Result<()> {
     let base = snapshot_and_restart(loaded(program, &home.join("base"), OVER_HOTELS[0])?)?;
     let of_base = Requests::of(&base)?;
     let sizes = match group {
+        "restart" => return Ok(()),
         "scale-hotels" => OVER_HOTELS,
         "scale-bookings" => OVER_BOOKINGS,
         _ => return reads::run(base, &of_base, setup.scratch),

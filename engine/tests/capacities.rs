@@ -5,8 +5,9 @@ use holdfast_engine::booking::WrappedKey;
 use holdfast_engine::capacity::Capacity;
 use holdfast_engine::command::{AddHotel, SetVersion, Transact};
 use holdfast_engine::ids::HotelId;
+use holdfast_engine::refusal::{Cap, Refusal};
 use holdfast_engine::registry::{CAPACITIES, Key, Value};
-use holdfast_engine::{Bounds, Code, Verb, Versioned, codec};
+use holdfast_engine::{Bounds, Code, Shares, Verb, Versioned, codec};
 
 use crate::outcomes::registry::reload;
 use crate::world::{DAY, PARTNER, Product, START, World, drafts, line, stay};
@@ -71,6 +72,19 @@ fn a_raise_admits_more_hotels() {
             run(world, Verb::AddHotel(AddHotel { id, partner: PARTNER, draft: drafts::hotel() }))
         },
     );
+}
+
+#[test]
+fn a_raise_admits_no_more_hotels_of_one_partner() {
+    let shares = Shares { hotels: 2, ..Shares::default() };
+    let (mut world, _) = World::open_within(20, Bounds { hotels: 4, shares, ..Bounds::default() });
+    world.run(Verb::SetVersion(RULES_2));
+    assert_eq!(transact(&mut world, vec![raise(Capacity::Hotels, 8)]), Ok(()));
+    let added = [2, 3].map(|id| {
+        let hotel = AddHotel { id: HotelId(id), partner: PARTNER, draft: drafts::hotel() };
+        run(&mut world, Verb::AddHotel(hotel))
+    });
+    assert_eq!(added, [Ok(()), Err(Refusal::from(Cap::Hotels).code)]);
 }
 
 #[test]

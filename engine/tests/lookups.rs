@@ -70,7 +70,15 @@ impl History {
     }
 }
 
+fn changes_after(reader: &Reader, number: u64) -> Vec<(u64, HotelIx)> {
+    let next = |number| reader.hotel_changed_after(number);
+    std::iter::successors(next(number), |last| next(last.0)).collect()
+}
+
 fn assert_hotels(reader: &Reader) {
+    let mut changed = Vec::from_iter(changes_after(reader, 0).iter().map(|it| it.1.0));
+    changed.sort_unstable();
+    assert_eq!(changed, Vec::from_iter(0..reader.hotels_count()), "each hotel once");
     for status in [Draft, Pending, Live, Suspended] {
         let scan = |first: u32| {
             let all = (first..reader.hotels_count()).map(HotelIx);

@@ -18,6 +18,9 @@ const LOAD: &str =
 /// `xtask/cxx/c++` leaves out.
 const UNUSED_MAY_BE_MISSING: &str = "-Clink-arg=-Wl,--unresolved-symbols=ignore-all,-z,lazy";
 
+/// Without it, LLD scatters the functions that the load runs among all the others.
+const HOT_CODE_TOGETHER: &str = "-Clink-arg=-Wl,-z,keep-text-section-prefix";
+
 /// What the benchmarks measure beside us; each run starts servers of its own.
 const PEERS: [Package; 2] = [install::POSTGRES, ("wrk", "command -v wrk")];
 
@@ -48,7 +51,7 @@ pub fn build(sh: &Shell) -> Result<()> {
         let raw = sh.read_dir(&counts)?;
         Ok(cmd!(sh, "{merge} merge -o {merged} {raw...}").quiet().run()?)
     })?;
-    let flags = format!("'-Cprofile-use={}'", merged.display());
+    let flags = format!("'-Cprofile-use={}', '{HOT_CODE_TOGETHER}'", merged.display());
     stage("building for this load", || compile(sh, &flags, &["--bin=holdfast", "--bin=bench"]))?;
     sh.write_file(dist_dir(sh).join("sources"), sources)?;
     say(&format!("built {}", program(sh, "holdfast")?.display()));

@@ -56,7 +56,7 @@ impl StoredPage<'_> {
             value = (value & kept) ^ u64::from_le_bytes(*word);
             *whole = value;
         }
-        // Apart from the first loop, this one is vectorised.
+        // This loop is separate, so that the compiler can vectorise it.
         for value in values.get_mut(..self.words.len()).unwrap_or_default() {
             any |= *value;
             *value = convert(*value);

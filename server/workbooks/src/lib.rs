@@ -1,5 +1,5 @@
 //! Workbooks: turns `.xlsx`, `.xls` and `.ods` into text for the one reader of tables, and writes
-//! `.xlsx` (`docs/guides/workbooks.md`).
+//! `.xlsx` (`docs/guides/spreadsheets.md`).
 //!
 //! Reading and writing block, and do no I/O. **Invariant:** a process works on one workbook at a
 //! time, within [`limits`], so no file can exhaust its memory.

@@ -45,6 +45,10 @@ const BUILD: &str = if cfg!(debug_assertions) {
 
 /// Prints processor, memory and the disk's sync latency.
 pub fn print(scratch: &Path) -> std::io::Result<()> {
+    if !cfg!(target_os = "linux") {
+        println!("machine: not Linux, so figures of memory and processor time are zero or fail");
+        return Ok(());
+    }
     let cpu = fs::read_to_string("/proc/cpuinfo")?;
     let memory = fs::read_to_string("/proc/meminfo")?;
     let kernel = fs::read_to_string("/proc/sys/kernel/osrelease")?;

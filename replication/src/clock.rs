@@ -70,7 +70,11 @@ impl TimeSource for SystemTimeSource {
 /// Not `Instant`, which stands still while the machine is suspended: after that, a node would take
 /// its old state for fresh.
 fn since_boot() -> Duration {
+    #[cfg(target_os = "linux")]
     let time = clock_gettime(ClockId::Boottime);
+    // On macOS, this is the clock that goes on during sleep.
+    #[cfg(not(target_os = "linux"))]
+    let time = clock_gettime(ClockId::Monotonic);
     let (seconds, nanos) = (u64::try_from(time.tv_sec), u32::try_from(time.tv_nsec));
     Duration::new(seconds.unwrap_or(0), nanos.unwrap_or(0))
 }

@@ -3,6 +3,7 @@
 //! still have in the worst case. To play a crash, it makes a new directory from them. It can also
 //! skip or fail syncs, which proves that the tests notice a loss.
 
+#![cfg(target_os = "linux")] // It reads /proc, and macOS syncs with `fcntl`.
 #![allow(unsafe_code)] // Two libc functions are replaced; see `fsync` and `fdatasync`.
 
 #[path = "power_loss/disk.rs"]

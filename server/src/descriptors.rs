@@ -6,7 +6,10 @@
 use holdfast_marketplace::limits::{OUTBOUND_CONNECTIONS_MAX, OUTBOUND_CONNECTIONS_MIN};
 use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
 
-use crate::limits::{CONNECTIONS_MAX, CONNECTIONS_MIN, DESCRIPTORS_RESERVED, OPS_CONNECTIONS_MAX};
+use crate::limits::{
+    CONNECTIONS_MAX, CONNECTIONS_MIN, DESCRIPTORS_IF_UNLIMITED, DESCRIPTORS_RESERVED,
+    OPS_CONNECTIONS_MAX,
+};
 
 /// The most connections of each kind.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -41,8 +44,9 @@ pub fn take(peers: usize, others: usize) -> Result<Budget, TooFew> {
 /// Raises the soft limit to the hard one; returns the limit in force.
 fn raise() -> usize {
     let limit = getrlimit(Resource::Nofile);
-    if limit.current != limit.maximum {
-        let raised = Rlimit { current: limit.maximum, maximum: limit.maximum };
+    let wanted = limit.maximum.or(Some(DESCRIPTORS_IF_UNLIMITED));
+    if limit.current != wanted {
+        let raised = Rlimit { current: wanted, maximum: limit.maximum };
         if let Err(error) = setrlimit(Resource::Nofile, raised) {
             tracing::warn!(
                 %error,
@@ -110,7 +114,7 @@ mod tests {
     fn the_soft_limit_is_raised_to_the_hard_one() {
         let raised = raise();
         let limit = getrlimit(Resource::Nofile);
-        assert_eq!(limit.current, limit.maximum);
+        assert_eq!(limit.current, limit.maximum.or(Some(DESCRIPTORS_IF_UNLIMITED)));
         assert!(limit.maximum.is_none_or(|hard| usize::try_from(hard).unwrap() == raised));
     }
 }

@@ -9,6 +9,7 @@ pub mod config;
 pub mod data_dir;
 mod descriptors;
 pub mod limits;
+#[cfg_attr(not(target_os = "linux"), path = "memory/absent.rs")]
 pub mod memory;
 pub mod restore;
 pub mod serve;

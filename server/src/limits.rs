@@ -17,6 +17,10 @@ pub const CONNECTIONS_MIN: usize = 64;
 /// process itself.
 pub const DESCRIPTORS_RESERVED: usize = 320;
 
+/// Open files where there is no hard limit, as on macOS. This is its `OPEN_MAX`: it may refuse more,
+/// or grant less than it reports. Linux always has a hard limit.
+pub const DESCRIPTORS_IF_UNLIMITED: u64 = 10_240;
+
 /// How often the node checks whether the HTTP listeners' certificate files have changed.
 pub const TLS_LOOK_EVERY: Duration = Duration::from_secs(5);
 

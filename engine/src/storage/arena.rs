@@ -31,13 +31,13 @@ unsafe impl Slot for AtomicU16 {
     }
 }
 
-#[cfg(any(not(target_os = "linux"), holdfast_sync = "loom", holdfast_sync = "shuttle"))]
+#[cfg(any(not(unix), holdfast_sync = "loom", holdfast_sync = "shuttle"))]
 pub use boxed::Arena;
-#[cfg(not(any(not(target_os = "linux"), holdfast_sync = "loom", holdfast_sync = "shuttle")))]
+#[cfg(not(any(not(unix), holdfast_sync = "loom", holdfast_sync = "shuttle")))]
 pub use mapped::Arena;
 
-/// Slots on the heap, for other systems than Linux and for the atomics of a model checker.
-#[cfg(any(not(target_os = "linux"), holdfast_sync = "loom", holdfast_sync = "shuttle"))]
+/// Slots on the heap, for other systems than Unix and for the atomics of a model checker.
+#[cfg(any(not(unix), holdfast_sync = "loom", holdfast_sync = "shuttle"))]
 mod boxed {
     use super::Slot;
 
@@ -67,11 +67,20 @@ mod boxed {
 }
 
 /// Slots in memory mapped from the system, which provides zeroed pages when they are first touched.
-#[cfg(not(any(not(target_os = "linux"), holdfast_sync = "loom", holdfast_sync = "shuttle")))]
+#[cfg(not(any(not(unix), holdfast_sync = "loom", holdfast_sync = "shuttle")))]
 mod mapped {
     use std::alloc::{Layout, handle_alloc_error};
     use std::ops::Range;
     use std::ptr::{self, NonNull};
+
+    #[cfg(target_os = "linux")]
+    use libc::{MADV_HUGEPAGE, MADV_NOHUGEPAGE, MADV_POPULATE_WRITE};
+    // Other systems lack these three, and get advice that changes nothing.
+    #[cfg(not(target_os = "linux"))]
+    use libc::{
+        MADV_NORMAL as MADV_HUGEPAGE, MADV_NORMAL as MADV_NOHUGEPAGE,
+        MADV_NORMAL as MADV_POPULATE_WRITE,
+    };
 
     use super::Slot;
 
@@ -107,17 +116,17 @@ mod mapped {
 
         /// Asks the system for the pages of these slots at once. Linux before 5.14 ignores that.
         pub fn populate(&self, slots: Range<usize>) {
-            self.advise(slots, libc::MADV_POPULATE_WRITE);
+            self.advise(slots, MADV_POPULATE_WRITE);
         }
 
         /// Allows the huge pages that lie wholly within these slots.
         pub fn use_huge_pages(&self, slots: Range<usize>) {
-            self.advise(slots, libc::MADV_HUGEPAGE);
+            self.advise(slots, MADV_HUGEPAGE);
         }
 
         /// Allows no further huge pages. They would fill released pages again.
         pub fn use_small_pages(&self) {
-            self.advise(0..self.len, libc::MADV_NOHUGEPAGE);
+            self.advise(0..self.len, MADV_NOHUGEPAGE);
         }
 
         fn advise(&self, slots: Range<usize>, advice: libc::c_int) {

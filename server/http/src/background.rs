@@ -7,12 +7,11 @@
 use std::io;
 
 use holdfast_api_types::problem::Problem;
-use rustix::process::{getpriority_process, setpriority_process};
-use rustix::thread::gettid;
 use tokio::runtime::{Builder, Handle, Runtime};
 use tokio::task::JoinSet;
 
 /// The lowest priority.
+#[cfg(target_os = "linux")]
 const NICE_MAX: i32 = 19;
 
 /// The threads, one per processor.
@@ -58,7 +57,11 @@ impl Drop for Background {
     }
 }
 
+#[cfg(target_os = "linux")]
 fn step_back(nice: i32) {
+    use rustix::process::{getpriority_process, setpriority_process};
+    use rustix::thread::gettid;
+
     // On Linux, priority is per thread.
     let thread = Some(gettid());
     let behind = |now: i32| setpriority_process(thread, (now + nice).min(NICE_MAX));
@@ -70,3 +73,7 @@ fn step_back(nice: i32) {
         );
     }
 }
+
+/// On other systems, `setpriority` would slow down the whole process.
+#[cfg(not(target_os = "linux"))]
+fn step_back(_: i32) {}

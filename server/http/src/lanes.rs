@@ -286,8 +286,6 @@ mod tests {
         SHED_MAX, SHED_MORE, SHED_SPARED_MAX,
     };
     use http::Method;
-    use rustix::process::getpriority_process;
-    use rustix::thread::gettid;
 
     #[test]
     fn the_class_of_a_request_follows_from_its_route() {
@@ -414,8 +412,12 @@ mod tests {
         }
     }
 
+    #[cfg(target_os = "linux")]
     #[tokio::test]
     async fn queued_reads_yield_to_other_work_while_the_node_itself_is_busy() {
+        use rustix::process::getpriority_process;
+        use rustix::thread::gettid;
+
         let lanes = Lanes::within([1; 3], 1, Duration::MAX).unwrap();
         let priority = || getpriority_process(Some(gettid())).unwrap();
         for (class, percent, nice) in [

@@ -8,7 +8,6 @@ use std::sync::Arc;
 use std::{io, thread};
 
 use crossbeam_channel::{Sender, bounded};
-use rustix::fs::{Advice, fadvise};
 
 use crate::feed::Shared;
 use crate::feed::index::Place;
@@ -26,10 +25,8 @@ impl Writeback {
         let (wanted, inbox) = bounded(WRITEBACKS_QUEUED_MAX);
         thread::Builder::new().name("holdfast-flush".into()).spawn(move || {
             for Place { file, offset } in inbox {
-                // Linux starts to write dirty pages on this advice, and keeps them meanwhile.
-                // Unlike a sync, it leaves a write error for the next real sync to find.
                 if let Ok(file) = File::open(shared.path_of(file)) {
-                    let _ = fadvise(file, offset, None, Advice::DontNeed);
+                    start_writing(&file, offset);
                 }
             }
         })?;
@@ -48,3 +45,14 @@ impl Writeback {
         }
     }
 }
+
+/// Linux starts to write dirty pages on this advice, and keeps them meanwhile. Unlike a sync, it
+/// leaves a write error for the next real sync to find.
+#[cfg(target_os = "linux")]
+fn start_writing(file: &File, offset: u64) {
+    let _ = rustix::fs::fadvise(file, offset, None, rustix::fs::Advice::DontNeed);
+}
+
+/// macOS has no such advice.
+#[cfg(not(target_os = "linux"))]
+fn start_writing(_: &File, _: u64) {}

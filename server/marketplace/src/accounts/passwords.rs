@@ -12,12 +12,9 @@ use holdfast_api_types::account::Password;
 use holdfast_api_types::error::Unavailable;
 use holdfast_engine::codec::{self, Decode, Encode};
 use parking_lot::Mutex;
-use rustix::process::{getpriority_process, setpriority_process};
 use tokio::sync::{Semaphore, oneshot};
 
-use crate::accounts::limits::{
-    HASH_NICE, HASHES_AT_ONCE_MAX, HASHES_PER_NETWORK_MAX, HASHES_WAITING_MAX,
-};
+use crate::accounts::limits::{HASHES_AT_ONCE_MAX, HASHES_PER_NETWORK_MAX, HASHES_WAITING_MAX};
 use crate::accounts::{Identity, Network};
 use crate::{Error, random, waits};
 
@@ -82,10 +79,8 @@ impl Hasher {
         let place = Arc::clone(&self.places).acquire_owned().await.or(Err(Error::Internal))?;
         let (pool, (answer, answered)) = (Arc::clone(&self.memory), oneshot::channel());
         let work = move || {
-            // On Linux, priority is per thread. If it cannot be lowered, the bounds still hold.
-            let me = Some(rustix::thread::gettid());
-            let _ =
-                getpriority_process(me).and_then(|now| setpriority_process(me, now + HASH_NICE));
+            #[cfg(target_os = "linux")]
+            lower_priority();
             let mut memory = pool.lock().pop().unwrap_or_default();
             let output = argon2id(&password, like, &mut memory);
             pool.lock().push(memory);
@@ -103,6 +98,17 @@ impl Hasher {
             Error::Internal
         })
     }
+}
+
+/// Only on Linux is priority per thread. If it cannot be lowered, the bounds still hold.
+#[cfg(target_os = "linux")]
+fn lower_priority() {
+    use rustix::process::{getpriority_process, setpriority_process};
+
+    use crate::accounts::limits::HASH_NICE;
+
+    let me = Some(rustix::thread::gettid());
+    let _ = getpriority_process(me).and_then(|now| setpriority_process(me, now + HASH_NICE));
 }
 
 fn argon2id(password: &Password, like: Hash, memory: &mut Vec<Block>) -> argon2::Result<[u8; 32]> {

@@ -18,7 +18,7 @@ jobs:
     name: Tests, lints, advisories and rollouts
     runs-on: ubuntu-24.04
     timeout-minutes: 120
-    # The tests need Debian's packages, and root for their network namespaces. The image is named by
+    # `./dev ci` needs Debian's packages, and root for its network namespaces. The image is named by
     # its tag, as in the Dockerfile.
     container:
       image: rust:1.95.0-bookworm # zizmor: ignore[unpinned-images]
@@ -35,13 +35,14 @@ jobs:
       - uses: actions/cache@27d5ce7f107fe9357f9df03efb73ab90386fccae # v5.0.5
         with:
           path: |
-            ~/.cache/ccache
             ~/.cache/holdfast-dev
             /usr/local/cargo/registry
           key: tools-${{ hashFiles('Cargo.lock', 'rust-toolchain.toml', 'xtask/src/*.rs') }}
           restore-keys: tools-
       - uses: ./.github/actions/prepare
       - run: ./dev test
+      # In the same job, because it reuses that build.
+      - run: ./dev ci
       - run: ./dev workflows target/debug/holdfast
 
   terraform:

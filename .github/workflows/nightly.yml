@@ -15,10 +15,17 @@ concurrency:
 jobs:
   # A job of its own, so that no crate is built beside staging's credentials.
   binary:
-    name: Build the program that signs the guests' tokens
-    if: vars.AWS_REGION != ''
+    name: Build the program for the load and the trials
     runs-on: ubuntu-24.04
     timeout-minutes: 90
+    # The program must run on Debian 12, whose glibc is older than the runner's.
+    container:
+      image: rust:1.95.0-bookworm # zizmor: ignore[unpinned-images]
+    env:
+      # The checkout belongs to another user than the container's.
+      GIT_CONFIG_COUNT: 1
+      GIT_CONFIG_KEY_0: safe.directory
+      GIT_CONFIG_VALUE_0: "*"
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
@@ -33,6 +40,7 @@ jobs:
 
   load:
     name: Load on staging
+    if: vars.AWS_REGION != ''
     runs-on: ubuntu-24.04
     timeout-minutes: 20
     needs: binary
@@ -55,6 +63,42 @@ jobs:
           aws-region: ${{ vars.AWS_REGION }}
           role-to-assume: ${{ vars.AWS_ROLE }}
       - run: ./dev gate target/holdfast
+
+  trial:
+    name: Trial (${{ matrix.command }})
+    runs-on: ubuntu-24.04
+    timeout-minutes: 120
+    needs: binary
+    strategy:
+      fail-fast: false
+      matrix:
+        command: [drill, kube, image, browser]
+    # All need Debian's packages. `kube` and `image` start containers of their own, which takes root,
+    # the host's cgroups, and folders that are not on an overlay file system already.
+    container:
+      image: rust:1.95.0-bookworm # zizmor: ignore[unpinned-images]
+      options: --init --privileged --cgroupns=host
+      volumes: [/tmp, /var/tmp, /var/cache/holdfast-image]
+    env:
+      # The checkout belongs to another user than the container's.
+      GIT_CONFIG_COUNT: 1
+      GIT_CONFIG_KEY_0: safe.directory
+      GIT_CONFIG_VALUE_0: "*"
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          persist-credentials: false
+          # `kube` builds the last release, to upgrade from it.
+          fetch-depth: 0
+      - uses: ./.github/actions/prepare
+      - uses: actions/download-artifact@3e5f45b2cfb9172054b4087a40e8e0b5a5461e7c # v8.0.1
+        with:
+          name: binary
+          path: target
+      - run: chmod +x target/holdfast
+      - run: ./dev "$COMMAND" target/holdfast
+        env:
+          COMMAND: ${{ matrix.command }}
 
   soak:
     name: Soak (${{ matrix.parts }})
@@ -84,7 +128,6 @@ jobs:
       - uses: actions/cache/restore@27d5ce7f107fe9357f9df03efb73ab90386fccae # v5.0.5
         with:
           path: |
-            ~/.cache/ccache
             ~/.cache/holdfast-dev
             /usr/local/cargo/registry
           key: tools-${{ hashFiles('Cargo.lock', 'rust-toolchain.toml', 'xtask/src/*.rs') }}

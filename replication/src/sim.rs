@@ -6,6 +6,7 @@
 mod autopilot;
 mod clients;
 mod cluster;
+mod coverage;
 mod dice;
 mod disk;
 mod door;
@@ -23,6 +24,7 @@ pub(crate) mod runtime;
 mod scenario;
 mod snapshots;
 mod time;
+mod versions;
 pub(crate) mod witness;
 mod world;
 
@@ -30,6 +32,7 @@ pub(crate) use disk::whole_file;
 
 use std::sync::LazyLock;
 
+use coverage::Coverage;
 use report::Report;
 
 use crate::bug::Bug;
@@ -74,4 +77,22 @@ fn seeds() {
         report.add(&scenario::run(seed));
     }
     report.end();
+}
+
+/// Runs fixed seeds only until nothing is missing.
+#[test]
+fn every_command_succeeds_in_some_seed() {
+    let mut missing = Coverage::required();
+    let watched = real_time::watch();
+    for seed in 1..=24 {
+        watched.begins(seed);
+        let told = scenario::run(seed);
+        assert!(told.broken.is_empty(), "seed {seed} violates an invariant: {:?}", told.broken);
+        missing.retain(|name| !told.coverage.seen.contains(name));
+        if missing.is_empty() {
+            println!("every command has succeeded after {seed} seeds");
+            return;
+        }
+    }
+    panic!("no seed has {missing:?}: let a client in replication/src/sim/clients send it");
 }

@@ -11,7 +11,7 @@ use crate::{cargo, schedules};
 
 /// The seeds of `./dev simulate`, and those within which each bug must be found.
 const SEEDS: u64 = 200;
-/// The fixed seeds of `./dev test`.
+/// The fixed seeds of `./dev ci`.
 const TEST_SEEDS: u64 = 12;
 /// How long every run tries new seeds.
 const NEW_SEEDS_SECONDS: u64 = 10;
@@ -37,6 +37,7 @@ impl Simulator {
 
     pub fn check(&self, sh: &Shell) {
         independent_stage("simulation: fixed seeds", || self.on_all_cores(sh, 1, TEST_SEEDS));
+        independent_stage("simulation: every command", || self.covers_every_command(sh));
         independent_stage("simulation: the same traces twice", || self.repeats(sh));
         independent_stage("simulation: new seeds", || self.new_seeds(sh, NEW_SEEDS_SECONDS));
         independent_stage("simulation: injected bugs", || self.finds_bugs(sh));
@@ -70,6 +71,13 @@ impl Simulator {
             let threads: Vec<_> = (0..cores).map(start).collect();
             threads.into_iter().try_for_each(|thread| thread.join().expect("it does not panic"))
         })
+    }
+
+    fn covers_every_command(&self, sh: &Shell) -> Result<()> {
+        let test = schedules::in_background(sh, &self.0)
+            .args(["sim::every_command_succeeds_in_some_seed", "--exact"]);
+        let output = output_of(test)?;
+        line_with(&output, "every command has succeeded").map(say)
     }
 
     /// A seed gives the same trace in another process.

@@ -1,10 +1,15 @@
-//! Simulated clients: each wants rooms, keeps its idempotency keys, and asks another node if there
-//! is no answer. `door` contains what a door of the server does before the log.
+//! Simulated clients: each keeps its idempotency keys, and asks another node if there is no answer.
+//! `guest` and `staff` choose the commands, and `door` does what the server does before the log.
+
+mod guest;
+mod staff;
 
 use std::sync::Arc;
 use std::time::Duration;
 
-use holdfast_engine::{Command, Outcome};
+use holdfast_engine::command::Hold;
+use holdfast_engine::limits::COLD_GENERATION_BLOCKS;
+use holdfast_engine::{Outcome, Verb};
 use parking_lot::Mutex;
 
 use super::cluster::{Cluster, Process};
@@ -19,6 +24,9 @@ use crate::submit::Applied;
 
 /// Attempts after which a client gives up.
 const ATTEMPTS_MAX: u32 = 12;
+/// Answers after which guests only read. A generation of cold records must not become complete,
+/// because a node writes its file on a thread that the simulation does not control.
+const ANSWERS_MAX: u64 = (COLD_GENERATION_BLOCKS - 8) * hotel::ANSWERS_KEPT as u64;
 
 /// What all clients together were told so far.
 #[derive(Debug, Default)]
@@ -57,6 +65,7 @@ impl Clients {
         Client {
             number,
             next: 0,
+            holds: Vec::new(),
             dice: Dice::new(world().seed, 1_000 + number),
             mood: self.mood,
             cluster: self.cluster.clone(),
@@ -69,6 +78,8 @@ impl Clients {
 pub(crate) struct Client {
     number: u64,
     next: u128,
+    /// Its successful requests for holds with their answers, the oldest first.
+    holds: Vec<(Hold, Applied)>,
     dice: Dice,
     mood: Mood,
     cluster: Arc<Cluster>,
@@ -99,14 +110,25 @@ enum Ended {
     GivenUp,
 }
 
+impl Ended {
+    fn outcome(&self) -> Option<&Outcome> {
+        match self {
+            Self::Told(applied) => Some(first_answer(applied)),
+            Self::Refused | Self::GivenUp => None,
+        }
+    }
+}
+
 impl Client {
     pub async fn run(mut self) {
         while !*self.stop.borrow() {
             let think = Duration::from_millis(self.dice.between(1, self.mood.think_ms_max));
             runtime::sleep(think).await;
-            match self.dice.below(10) {
-                0..=1 => self.read().await,
-                _ => self.stay().await,
+            let answers = Counts::get(&world().counts.acknowledged);
+            if self.dice.one_in(5) || answers >= ANSWERS_MAX {
+                self.read().await;
+            } else {
+                self.stay().await;
             }
         }
     }
@@ -116,48 +138,19 @@ impl Client {
         u128::from(self.number) << 32 | self.next
     }
 
-    /// Holds rooms, and then confirms, releases or forgets the hold. May cancel the booking.
-    async fn stay(&mut self) {
-        let hold = self.key();
-        let first = u16::try_from(self.dice.below(u64::from(hotel::NIGHTS))).unwrap_or(0);
-        let nights = if first + 1 < hotel::NIGHTS && self.dice.one_in(3) { 2 } else { 1 };
-        let quantity = self.dice.of(&[1, 1, 2, 3]);
-        let shortest = if self.mood.tidy { hotel::TTL_S_MAX } else { 1 };
-        let ttl_s = self.dice.between(u64::from(shortest), u64::from(hotel::TTL_S_MAX));
-        let ttl_s = u32::try_from(ttl_s).unwrap_or(1);
-        let command = hotel::hold(hold, first..first + nights, quantity, ttl_s);
-        match self.ask(hold, command).await {
-            Ended::Told(applied) if matches!(first_answer(&applied), Outcome::Held { .. }) => {}
-            // The outcome is unknown: half of the clients act as if they had the hold.
-            Ended::GivenUp if self.dice.one_in(2) => {}
-            _ => return,
-        }
-        let pause_ms = if self.mood.tidy { 600 } else { 1_500 };
-        runtime::sleep(Duration::from_millis(self.dice.below(pause_ms))).await;
-        match self.dice.below(4) {
-            0 if !self.mood.tidy => {}
-            0 | 1 => {
-                let key = self.key();
-                self.ask(key, hotel::release(key, hold)).await;
-            }
-            _ => {
-                let key = self.key();
-                let booked = self.ask(key, hotel::confirm(key, hold)).await;
-                let is_booked = match &booked {
-                    Ended::Told(applied) => matches!(first_answer(applied), Outcome::Booked(_)),
-                    _ => true,
-                };
-                if is_booked && (self.mood.tidy || !self.dice.one_in(4)) {
-                    runtime::sleep(Duration::from_millis(self.dice.below(2 * pause_ms))).await;
-                    let key = self.key();
-                    self.ask(key, hotel::cancel(key, hold)).await;
-                }
-            }
-        }
+    async fn pause(&mut self, ms_max: u64) {
+        runtime::sleep(Duration::from_millis(self.dice.below(ms_max))).await;
+    }
+
+    /// Asks with a new key.
+    async fn send(&mut self, verb: Verb) -> Ended {
+        let key = self.key();
+        self.ask(key, verb).await
     }
 
     /// Asks one node after the other with the same key, until there is an answer.
-    async fn ask(&mut self, key: u128, command: Command) -> Ended {
+    async fn ask(&mut self, key: u128, verb: Verb) -> Ended {
+        let command = hotel::keyed(key, verb);
         let mut answers: Option<Applied> = None;
         for _ in 0..ATTEMPTS_MAX {
             let from = self.told.now().index;
@@ -166,11 +159,14 @@ impl Client {
                 continue;
             };
             let patience = Duration::from_millis(self.dice.between(300, 6_000));
-            let doors = process.run(door::ask(process.node.clone(), command.clone()));
+            let doors = process.run(Box::pin(door::ask(process.node.clone(), command.clone())));
             let answered = runtime::timeout(patience, doors).await;
             match answered {
                 Ok(Some(Answer::Applied(applied))) => {
                     self.note_told(key, &applied);
+                    let Some(applied) = door::resolve_cold(&process.node, key, applied) else {
+                        continue;
+                    };
                     if let Some(first) = &answers {
                         nothing_doubled::check_answers(key, first, &applied);
                     }

@@ -15,6 +15,7 @@ use super::invariants::{converges, cut_stands, nothing_lost, one_disk};
 use super::net::address_of;
 use super::runtime::{self, Life, watch};
 use super::time::MachineTime;
+use super::versions::Switch;
 use super::world::{Counts, How, world};
 use crate::GroupId;
 use crate::disk::DiskFailure;
@@ -239,6 +240,7 @@ fn options(life: &Arc<Life>, time: Arc<MachineTime>) -> Options {
         cluster: Some(cluster),
         autopilot: autopilot::settings(disk),
         time,
+        holds_versions: Switch::of_world() == Switch::ByOperator,
         own_threads: false,
         disk_reserve: 0,
         log_kept: world().log_kept(),

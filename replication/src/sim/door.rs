@@ -1,12 +1,16 @@
 //! Handles a request like a door of the server, but without HTTP: it asks admission before the log,
 //! waits if rooms are contended, and refuses only after a quorum has confirmed the leader. The
-//! steps are those of `server/marketplace/core/src/holds/request.rs`.
+//! steps are those of `server/marketplace/core/src/holds/request.rs`, and of `cold.rs` for
+//! records that have left memory.
 
 use std::ops::ControlFlow;
+use std::sync::Arc;
 
-use holdfast_engine::command::Hold;
+use holdfast_engine::cold::{Met, Name};
+use holdfast_engine::command::{Cold, Hold, Recall};
+use holdfast_engine::ids::HoldId;
 use holdfast_engine::stay::Stay;
-use holdfast_engine::{Admission, Command, Ticket, Verb};
+use holdfast_engine::{Admission, Command, Outcome, Ticket, Verb};
 
 use crate::limits::ADMISSION_ROUNDS_MAX;
 use crate::node::Node;
@@ -31,10 +35,32 @@ pub(crate) async fn ask(node: Node, command: Command) -> Answer {
             ControlFlow::Break(answer) => return answer,
         }
     }
-    match node.submit(command, ticket).await {
-        Ok(applied) => Answer::Applied(applied),
-        Err(_) => Answer::None,
+    let Ok(applied) = node.submit(command, ticket).await else { return Answer::None };
+    if let Outcome::Cold(met) = &applied.outcome
+        && let Met::Hold(id) = **met
+    {
+        // The client's next attempt finds the hold in memory.
+        if let Some(recall) = recall(&node, id) {
+            let _ = node.submit(recall, None).await;
+        }
+        return Answer::None;
     }
+    Answer::Applied(applied)
+}
+
+fn recall(node: &Node, id: HoldId) -> Option<Command> {
+    let (block, row) = node.cold_row(Name::Hold(id)).ok()??;
+    let recall = Recall { block, hold: row.into_hold()? };
+    Some(Command::plain(Verb::Cold(Cold::Recall(Box::new(recall)))))
+}
+
+/// Replaces an outcome that only points to a cold answer by that answer, if the node has it.
+pub(crate) fn resolve_cold(node: &Node, key: u128, applied: Applied) -> Option<Applied> {
+    if !matches!(applied.outcome, Outcome::Cold(_)) {
+        return Some(applied);
+    }
+    let (_, row) = node.cold_row(Name::Key(key)).ok()??;
+    Some(Applied { outcome: Outcome::Replayed(Arc::new(row.into_answer()?.outcome)), ..applied })
 }
 
 /// Continues to the log, with a ticket or without, or ends with an answer.

@@ -1,42 +1,42 @@
 //! The only hotel of a simulation. It has few rooms on few nights, so that all clients want the
-//! same ones. Contains the commands that make the hotel and those that clients send.
+//! same ones. Contains the commands that make the hotel, and the request for its rooms.
 
 use std::ops::Range;
 
 use holdfast_engine::ari::{Change, Line, OnConflict, Target};
-use holdfast_engine::booking::{Payment, Sealed};
 use holdfast_engine::catalogue::{
     Deposit, HotelStatus, MealPlan, Occupancies, Policy, RatePlanDraft, StayRules,
 };
 use holdfast_engine::civil::DAY_MS;
 use holdfast_engine::command::{
-    AddHotel, AddPartner, AddRatePlan, AddRoomType, Allot, Cancel, Confirm, Genesis, Hold,
-    HoldLine, Release, SetHotelStatus, Verb,
+    AddHotel, AddPartner, AddRatePlan, AddRoomType, Allot, Cold, Genesis, Hold, HoldLine,
+    SetHotelStatus, SetVersion, Verb,
 };
 use holdfast_engine::ids::{
-    BookingId, HoldId, HotelId, HotelIx, PartnerId, RatePlanId, RatePlanIx, RoomTypeId, RoomTypeIx,
+    HoldId, HotelId, HotelIx, PartnerId, RatePlanId, RatePlanIx, RoomTypeId, RoomTypeIx,
 };
 use holdfast_engine::inventory::Cell;
 use holdfast_engine::money::Amount;
 use holdfast_engine::stay::Stay;
-use holdfast_engine::{Command, Idempotency, Night, Principal, Reader, Weekdays};
+use holdfast_engine::{Able, Command, Idempotency, Night, Principal, Reader, Versioned, Weekdays};
 
+use super::versions::Switch;
 use crate::fixture::{START_MS, hotel_draft, room_type_draft, text};
 
-const PARTNER: PartnerId = PartnerId(1);
-const ADMIN: Principal = Principal::Admin(1);
+pub(crate) const PARTNER: PartnerId = PartnerId(1);
+pub(crate) const ADMIN: Principal = Principal::Admin(1);
 pub(crate) const HOTEL: HotelIx = HotelIx(0);
-const ROOM_TYPE: RoomTypeIx = RoomTypeIx(0);
+pub(crate) const ROOM_TYPE: RoomTypeIx = RoomTypeIx(0);
 /// Nights that are on sale.
 pub(crate) const NIGHTS: u16 = 3;
 /// Longest lifetime of a hold here, in seconds.
 pub(crate) const TTL_S_MAX: u32 = 6;
+/// Answers that stay in memory. Older ones become cold, in blocks of as many.
+pub(crate) const ANSWERS_KEPT: u32 = 24;
 
-/// A booking has its hold's id with this bit set.
-const BOOKING: u128 = 1 << 64;
-
-fn first_night() -> Night {
-    Night(u16::try_from(START_MS / DAY_MS).expect("a day of this age") + 10)
+/// The day of the run, so that guests can check in.
+pub(crate) fn first_night() -> Night {
+    Night(u16::try_from(START_MS / DAY_MS).expect("a day of this age"))
 }
 
 /// The current counters of the nights on sale.
@@ -51,13 +51,17 @@ pub(crate) fn cells_of(stay: Stay) -> Range<usize> {
     first..first + usize::from(stay.check_out.0 - stay.check_in.0)
 }
 
-fn keyed(key: u128, verb: Verb) -> Command {
+pub(crate) fn keyed(key: u128, verb: Verb) -> Command {
     Command::keyed(Idempotency { key, fingerprint: key }, verb)
 }
 
-/// A hold of some rooms on these of the [`NIGHTS`], counted from 0. Its id is its idempotency key.
-pub(crate) fn hold(key: u128, nights: Range<u16>, quantity: u16, ttl_s: u32) -> Command {
-    let (check_in, check_out) = (first_night().plus(nights.start), first_night().plus(nights.end));
+/// A stay on these of the [`NIGHTS`], counted from 0.
+pub(crate) fn stay(nights: Range<u16>) -> Stay {
+    Stay { check_in: first_night().plus(nights.start), check_out: first_night().plus(nights.end) }
+}
+
+/// A hold of some rooms. Its id is its idempotency key.
+pub(crate) fn hold(key: u128, nights: Range<u16>, quantity: u16, ttl_s: u32) -> Hold {
     let line = HoldLine {
         room_type: ROOM_TYPE,
         rate_plan: RatePlanIx(0),
@@ -66,12 +70,11 @@ pub(crate) fn hold(key: u128, nights: Range<u16>, quantity: u16, ttl_s: u32) -> 
         children: Vec::new(),
         quote: None,
     };
-    let stay = Stay { check_in, check_out };
-    let hold = Hold {
+    Hold {
         id: HoldId(key),
         hotel: HOTEL,
         principal: ADMIN,
-        stay,
+        stay: stay(nights),
         lines: vec![line],
         ttl_s,
         expected_total: None,
@@ -79,46 +82,14 @@ pub(crate) fn hold(key: u128, nights: Range<u16>, quantity: u16, ttl_s: u32) -> 
         block: None,
         promo: None,
         sale: None,
-    };
-    keyed(key, Verb::Hold(hold))
+    }
 }
 
-pub(crate) fn booking_of(hold: u128) -> BookingId {
-    BookingId(hold | BOOKING)
+pub(crate) fn keep_few_answers() -> Verb {
+    Verb::Cold(Cold::Keep(ANSWERS_KEPT))
 }
 
-pub(crate) fn confirm(key: u128, hold: u128) -> Command {
-    let payment = Payment {
-        intent: 0,
-        method: "mock".into(),
-        provider_reference: String::new(),
-        amount: Amount::ZERO,
-        ledger: None,
-    };
-    let confirm = Confirm {
-        hold: HoldId(hold),
-        booking: booking_of(hold),
-        principal: ADMIN,
-        intent: None,
-        guest: Sealed { guest: 7, key: 8, bytes: vec![1, 2, 3] },
-        guest_key: None,
-        payment,
-        expected_total: None,
-        revive: false,
-    };
-    keyed(key, Verb::Confirm(confirm))
-}
-
-pub(crate) fn release(key: u128, hold: u128) -> Command {
-    keyed(key, Verb::Release(Release { hold: HoldId(hold), principal: ADMIN }))
-}
-
-pub(crate) fn cancel(key: u128, hold: u128) -> Command {
-    let booking = booking_of(hold);
-    keyed(key, Verb::Cancel(Cancel { booking, principal: ADMIN, version: None }))
-}
-
-fn rate_plan_draft() -> RatePlanDraft {
+pub(crate) fn rate_plan_draft() -> RatePlanDraft {
     RatePlanDraft {
         name: text("Flexible"),
         meal_plan: MealPlan::Breakfast,
@@ -153,8 +124,14 @@ pub(crate) fn founding(rooms: u16) -> Vec<Command> {
     let status =
         |status| Verb::SetHotelStatus(SetHotelStatus { hotel: HOTEL, principal: ADMIN, status });
     let (id, hotel, principal) = (RoomTypeId(1), HOTEL, ADMIN);
-    let verbs = [
-        Verb::Genesis(Genesis { horizon_nights: 30, quota: <_>::default() }),
+    let mut verbs = vec![Verb::Genesis(Genesis { horizon_nights: 30, quota: <_>::default() })];
+    if Switch::of_world() == Switch::AtFounding {
+        let able = Able::default();
+        let newest = |of| Verb::SetVersion(SetVersion { of, version: able.newest(of) });
+        verbs.extend(Versioned::ALL.map(newest));
+        verbs.push(keep_few_answers());
+    }
+    verbs.extend([
         Verb::AddPartner(AddPartner { id: PARTNER, name: "P".into() }),
         Verb::AddHotel(AddHotel { id: HotelId(1), partner: PARTNER, draft: hotel_draft() }),
         status(HotelStatus::Pending),
@@ -172,6 +149,6 @@ pub(crate) fn founding(rooms: u16) -> Vec<Command> {
             source: "simulation".into(),
             lines: vec![line],
         }),
-    ];
+    ]);
     (1u128..).zip(verbs).map(|(number, verb)| keyed(number << 100, verb)).collect()
 }

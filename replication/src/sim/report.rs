@@ -3,6 +3,7 @@
 
 use std::time::Duration;
 
+use super::coverage::Coverage;
 use super::world::{Counts, World};
 use crate::clock::{SystemTimeSource, TimeSource};
 
@@ -16,12 +17,14 @@ pub(crate) struct Told {
     pub entries: u64,
     pub counts: Vec<(&'static str, u64)>,
     pub agreed_ms: u64,
+    pub coverage: Coverage,
 }
 
 impl Told {
     pub fn of(world: &World, simulated: Duration) -> Self {
         let counts = &world.counts;
         let entries = world.witness.lock().end();
+        let coverage = world.witness.lock().coverage.clone();
         let all = [
             ("stopped", &counts.stops),
             ("killed", &counts.crashes),
@@ -62,7 +65,7 @@ impl Told {
         let (trace, broken) = (world.trace(), world.broken());
         let agreed_ms = Counts::get(&world.counts.agreed_ms);
         let (seed, has_autopilot) = (world.seed, world.has_autopilot());
-        Self { seed, has_autopilot, simulated, trace, broken, entries, counts, agreed_ms }
+        Self { seed, has_autopilot, simulated, trace, broken, entries, counts, agreed_ms, coverage }
     }
 }
 

@@ -20,6 +20,7 @@ use super::report::Told;
 use super::runtime::{self, Instant, watch};
 use super::snapshots;
 use super::time::{MachineTime, millis};
+use super::versions::{Switch, switch_as_operator};
 use super::world::{Counts, World, world};
 
 const CLIENTS: u64 = 5;
@@ -69,10 +70,14 @@ async fn live() {
     }
     let (stop, stopped) = watch::channel(false);
     let clients = Clients::new(cluster.clone(), Mood::of(&mut dice), stopped.clone());
+    let staff = runtime::spawn(clients.client(CLIENTS + 1).run_as_staff());
     let clients: Vec<_> =
         (1..=CLIENTS).map(|number| runtime::spawn(clients.client(number).run())).collect();
     runtime::spawn(snapshots::keep_taking(cluster.clone()));
     runtime::spawn(FeedReader::new(cluster.clone()).run(stopped.clone()));
+    if Switch::of_world() == Switch::ByOperator {
+        runtime::spawn(switch_as_operator(cluster.clone()));
+    }
     // With autopilot, the faults during the founding take the rest of the time.
     let faults = Duration::from_secs(dice.between(10, if has_autopilot { 28 } else { 35 }));
     nemesis.run(faults).await;
@@ -85,7 +90,7 @@ async fn live() {
     let agreed_ms = millis(Instant::now().since_start().saturating_sub(ended));
     // Relaxed: only one thread runs at a time.
     world().counts.agreed_ms.store(agreed_ms, Ordering::Relaxed);
-    for client in clients {
+    for client in clients.into_iter().chain([staff]) {
         let _ = client.await;
     }
     // The last holds expire.

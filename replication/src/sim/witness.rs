@@ -10,6 +10,7 @@ use holdfast_engine::{Command, Event, Reader, State, Verifier, Writer, codec};
 use holdfast_snapshot::feed::{Applied, PublicIds};
 use xxhash_rust::xxh3::xxh3_64;
 
+use super::coverage::Coverage;
 use super::hotel;
 use super::invariants::{
     clock_steady, digests_equal, expiry_on_time, feed_complete, never_oversold, nothing_doubled,
@@ -52,6 +53,7 @@ pub(crate) struct Witness {
     pub members: Option<Membership>,
     /// The disk with which each id was first seen.
     pub disks: BTreeMap<u64, u128>,
+    pub coverage: Coverage,
 }
 
 impl Witness {
@@ -70,6 +72,7 @@ impl Witness {
             marked: BTreeMap::new(),
             members: None,
             disks: BTreeMap::new(),
+            coverage: Coverage::default(),
         }
     }
 
@@ -119,6 +122,7 @@ impl Witness {
                 );
                 clock_steady::check(self, index, batch.at_ms.0);
                 self.writer.apply(index, batch, &mut outcomes, &mut events);
+                self.coverage.note(&batch.commands, &outcomes);
                 self.note_changes(index, &batch.commands, &events);
                 self.standing.check(&self.reader, index, batch, &events);
             }

@@ -10,9 +10,11 @@ use std::collections::BTreeSet;
 use holdfast_engine::civil::LogTimeMs;
 use holdfast_engine::hold::{Hold, Status};
 use holdfast_engine::ids::HoldId;
+use holdfast_engine::limits::PAYMENT_MS_MAX;
 use holdfast_engine::{Batch, Event, Reader, Verb};
 
 use crate::limits::TICK_EVERY;
+use crate::sim::hotel::HOTEL;
 use crate::sim::time::millis;
 use crate::sim::world::world;
 
@@ -69,10 +71,13 @@ impl Standing {
     }
 }
 
-/// Called when there were no requests for longer than a hold lives.
+/// Called when there were no requests for longer than a hold lives. Only the deadlines of payments
+/// may remain: they lie beyond a run, and stay in the index after a payment has ended.
 pub(crate) fn check_end(node: u64, reader: &Reader) {
     let due = reader.next_expiry_ms();
-    if due != LogTimeMs::MAX {
+    let founded_ms = reader.hotel(HOTEL).map(|hotel| hotel.created_ms).unwrap_or_default();
+    // The index rounds down, by less than a second.
+    if due < founded_ms + (PAYMENT_MS_MAX - 1_000) {
         world().broke(LAW, format_args!("node {node} still waits for an expiry at {due}"));
     }
 }

@@ -25,7 +25,7 @@ pub(crate) fn check(node: u64, before: Before, point: ReadIndex, reader: &Reader
             ),
         );
     }
-    let seen = |hold: &u128| reader.hold(HoldId(*hold)).is_some();
+    let seen = |hold: &u128| reader.has_hold(HoldId(*hold));
     if let Some(hold) = before.hold.filter(|hold| !seen(hold)) {
         world()
             .broke(LAW, format_args!("node {node} does not see {hold:x}, which was held before"));

@@ -1,38 +1,62 @@
 //! Determinism: the state depends only on the log, not on reads and admission at the same time.
 
+use std::collections::BTreeSet;
 use std::sync::Barrier;
 use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::thread;
 
 use holdfast_engine::admission::Demand;
+use holdfast_engine::civil::LogTimeMs;
 use holdfast_engine::ids::RoomTypeIx;
 use holdfast_engine::stay::Stay;
-use holdfast_engine::{Admission, Batch, Night, Reader, State, Writer, codec};
+use holdfast_engine::{Admission, Batch, Command, Night, Reader, State, Writer, codec};
 use proptest::collection::vec;
 use proptest::prelude::*;
 use proptest::strategy::ValueTree;
 use proptest::test_runner::{Config, RngAlgorithm, TestRng, TestRunner};
 
 use crate::world::answer::Answer;
+use crate::world::coverage::Coverage;
+use crate::world::traffic::server::{RulesSwitch, ServerTraffic};
 use crate::world::traffic::{Dice, Step, Traffic};
 use crate::world::{START, World};
 
 const STEPS: usize = 4_000;
 const THREADS: usize = 4;
+/// Worlds with the server's traffic, and the steps of each.
+const SERVER_WORLDS: u8 = 16;
+const SERVER_STEPS: usize = 2_000;
 
-/// A log of random traffic; the same seed gives the same log.
+/// A log of random traffic under the first rules; the same seed gives the same log.
 pub fn log(seed: u8) -> Vec<Batch> {
     log_of(seed, STEPS)
 }
 
 /// The same with this many steps.
 pub fn log_of(seed: u8, steps: usize) -> Vec<Batch> {
+    let mut traffic = Traffic::default();
+    let founding = traffic.founding();
+    record_log(seed, steps, founding, |dice, reader, now| traffic.step(dice, reader, now))
+}
+
+/// A log of the server's traffic. The seed also decides when it switches to the newest rules.
+fn server_log(seed: u8) -> Vec<Batch> {
+    let mut traffic = ServerTraffic::new(RulesSwitch::of_world(seed.into(), SERVER_STEPS));
+    let founding = traffic.founding();
+    record_log(seed, SERVER_STEPS, founding, |dice, reader, now| traffic.step(dice, reader, now))
+}
+
+fn record_log(
+    seed: u8,
+    steps: usize,
+    founding: Vec<Command>,
+    mut next_step: impl FnMut(&mut Dice, &Reader, LogTimeMs) -> Step,
+) -> Vec<Batch> {
     let rng = TestRng::from_seed(RngAlgorithm::ChaCha, &[seed; 32]);
     let mut runner = TestRunner::new_with_rng(Config::default(), rng);
     let rolls = vec(any::<u16>(), Dice::ROLLS);
-    let mut traffic = Traffic::default();
     let mut world = World::unborn();
-    let mut waiting = traffic.founding();
+    let mut waiting = founding;
     let mut log = Vec::new();
     let mut close = |world: &mut World, waiting: &mut Vec<_>| {
         let commands = std::mem::take(waiting);
@@ -42,7 +66,7 @@ pub fn log_of(seed: u8, steps: usize) -> Vec<Batch> {
     close(&mut world, &mut waiting);
     for _ in 0..steps {
         let mut dice = Dice::new(rolls.new_tree(&mut runner).unwrap().current());
-        match traffic.step(&mut dice, &world.reader, world.now) {
+        match next_step(&mut dice, &world.reader, world.now) {
             Step::Send(command) => waiting.push(*command),
             Step::Pass(ms) => {
                 close(&mut world, &mut waiting);
@@ -112,8 +136,8 @@ fn escrowed(reader: &Reader) -> u32 {
 
 #[test]
 fn the_same_log_gives_the_same_state_whatever_is_admitted_meanwhile() {
-    for seed in [1, 2] {
-        let log = log(seed);
+    for seed in 0..SERVER_WORLDS {
+        let log = server_log(seed);
         let (mut quiet, _) = State::new();
         let said = replay(&mut quiet, 1, &log);
 
@@ -150,26 +174,38 @@ fn the_same_log_gives_the_same_state_whatever_is_admitted_meanwhile() {
 }
 
 #[test]
-fn every_part_of_the_state_is_in_the_digest() {
-    let log = log(3);
-    let (mut writer, _) = State::new();
-    replay(&mut writer, 1, &log[..1]);
-    let founded = writer.digest();
-    // Look at many points, not only at the end: a random world may end without holds.
-    let mut digests = Vec::new();
-    let later = (2..).zip(&log[1..]).map(|(index, batch)| (index, std::slice::from_ref(batch)));
-    for (index, batch) in later {
-        replay(&mut writer, index, batch);
-        if index % 64 == 0 {
-            digests.push(writer.digest());
+fn every_command_is_generated_and_accepted() {
+    let mut coverage = Coverage::default();
+    for seed in 0..SERVER_WORLDS {
+        let mut world = World::unborn();
+        for batch in server_log(seed) {
+            world.now = batch.at_ms;
+            let outcomes = world.apply(batch.commands.clone());
+            for (command, outcome) in batch.commands.iter().zip(&outcomes) {
+                coverage.record(&command.verb, outcome);
+            }
         }
     }
-    // Traffic contains none of these: see `versions`, `readers` and `registry`.
-    let of_traffic = founded.parts().enumerate();
-    let of_traffic =
-        of_traffic.filter(|(_, (name, _))| !["versions", "feed", "registry"].contains(name));
-    for (at, (name, then)) in of_traffic {
-        let changed = digests.iter().any(|digest| digest.parts().nth(at) != Some((name, then)));
-        assert!(changed, "{name}");
+    assert_eq!(coverage.gaps(), Vec::<String>::new());
+}
+
+#[test]
+fn every_part_of_the_state_is_in_the_digest() {
+    let mut unchanged: BTreeSet<_> =
+        World::new().writer.digest().parts().map(|part| part.0).collect();
+    for seed in 0..3 {
+        let log = server_log(seed);
+        let (mut writer, _) = State::new();
+        replay(&mut writer, 1, &log[..1]);
+        let founded = writer.digest();
+        // Look at many points, not only at the end: a random world may end without holds.
+        for (index, batches) in (2_u64..).step_by(32).zip(log[1..].chunks(32)) {
+            replay(&mut writer, index, batches);
+            let digest = writer.digest();
+            for (name, ..) in digest.differences(&founded) {
+                unchanged.remove(name);
+            }
+        }
     }
+    assert!(unchanged.is_empty(), "{unchanged:?}");
 }

@@ -9,13 +9,14 @@ mod naive;
 use proptest::collection::vec;
 use proptest::prelude::*;
 use proptest::strategy::ValueTree;
-use proptest::test_runner::{Config, RngAlgorithm, TestRng, TestRunner};
+use proptest::test_runner::{Config, RngAlgorithm, RngSeed, TestRng, TestRunner};
 
 use self::both::Both;
 use crate::world::traffic::Dice;
+use crate::world::traffic::server::RulesSwitch;
 
 /// Steps of the long run if the environment does not set them.
-const LONG_RUN_STEPS: usize = 60_000;
+const LONG_RUN_STEPS: usize = 84_000;
 /// Steps until the long run begins a new world, because an old one is sold out.
 const LONG_RUN_WORLD: usize = 1_500;
 
@@ -53,6 +54,11 @@ const MET_IN_THE_LONG_RUN: &[&str] = &[
     "LeaveWaitlist Cancelled", "LeaveWaitlist Closed", "LeaveWaitlist Lapsed", "LeaveWaitlist not_found",
     "Extend hold.waitlist_waiting",
     "waits Waiting", "waits Offered", "waits Used", "waits Lapsed", "waits Cancelled", "waits Closed",
+    "Answered", "Outdated", "Hold Cold", "Confirm Cold", "Recall request.invalid",
+    "Decide request.invalid", "Decide not_found", "Decide price.changed",
+    "Undo request.invalid", "Undo booking.state", "Undo inventory.insufficient",
+    "Record Outdated", "Record state.conflict", "Arrive price.changed",
+    "AllotIfUnchanged Outdated", "AllotStaged Applied",
 ];
 
 fn dice() -> impl Strategy<Value = Dice> {
@@ -63,17 +69,17 @@ proptest! {
     #![proptest_config(Config {
         cases: 128,
         max_shrink_iters: 4_000,
+        rng_seed: RngSeed::Fixed(1),
         failure_persistence: None,
         ..Config::default()
     })]
 
     #[test]
-    fn the_engine_agrees_with_a_naive_model(steps in vec(dice(), 1..160), cell_share: bool) {
+    fn the_engine_agrees_with_a_naive_model(
+        steps in vec(dice(), 1..160), cell_share in any::<bool>(), world in 0..8_usize,
+    ) {
         let run = || {
-            let mut both = Both::new(cell_share)?;
-            if steps.len() % 2 == 1 {
-                both.add_agent();
-            }
+            let mut both = Both::new(cell_share, RulesSwitch::of_world(world, steps.len()))?;
             for mut dice in steps.clone() {
                 both.step(&mut dice)?;
             }
@@ -94,7 +100,7 @@ fn the_engine_agrees_with_a_naive_model_in_the_long_run() {
     bytes[..8].copy_from_slice(&seed.to_le_bytes());
     let rng = TestRng::from_seed(RngAlgorithm::ChaCha, &bytes);
     let mut runner = TestRunner::new_with_rng(Config::default(), rng);
-    let mut both = Both::new(false).unwrap();
+    let mut both = Both::new(false, RulesSwitch::AtStart).unwrap();
     for at in 0..steps {
         let mut dice = dice().new_tree(&mut runner).unwrap().current();
         let step = both.step(&mut dice);
@@ -102,9 +108,12 @@ fn the_engine_agrees_with_a_naive_model_in_the_long_run() {
         if at % LONG_RUN_WORLD == LONG_RUN_WORLD - 1 {
             assert_eq!(both.drain(), Ok(()), "seed {seed}, step {at}");
             let seen = std::mem::take(&mut both.seen);
+            let coverage = std::mem::take(&mut both.coverage);
             // Every third world limits the share of a cell.
             let cell_share = at / LONG_RUN_WORLD % 3 == 1;
-            both = Both::new(cell_share).unwrap();
+            let switch = RulesSwitch::of_world(at / LONG_RUN_WORLD + 1, LONG_RUN_WORLD);
+            both = Both::new(cell_share, switch).unwrap();
+            both.coverage = coverage;
             both.seen = seen;
         }
     }
@@ -112,6 +121,8 @@ fn the_engine_agrees_with_a_naive_model_in_the_long_run() {
     for (a, b) in &both.seen {
         eprintln!("SEEN {b:>6} {a}");
     }
+    let gaps = both.coverage.gaps();
+    assert!(steps < LONG_RUN_STEPS || gaps.is_empty(), "{gaps:#?}");
     let missing: Vec<_> =
         MET_IN_THE_LONG_RUN.iter().filter(|name| !both.seen.contains_key(**name)).collect();
     assert!(steps < LONG_RUN_STEPS || missing.is_empty(), "never met: {missing:?}");

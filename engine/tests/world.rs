@@ -6,6 +6,7 @@
 
 pub mod answer;
 pub mod changes;
+pub mod coverage;
 pub mod drafts;
 pub mod traffic;
 
@@ -103,7 +104,7 @@ impl World {
         Self::unborn_within(Bounds::default())
     }
 
-    fn unborn_within(bounds: Bounds) -> Self {
+    pub fn unborn_within(bounds: Bounds) -> Self {
         let (writer, reader) = State::within(bounds);
         let log = LOGS.with_borrow_mut(|logs| {
             let logs = logs.as_mut()?;

@@ -57,7 +57,14 @@ impl Besieged {
         if code.is_some_and(|code| code != Code::PaymentDeclined) {
             let after = self.world.writer.digest();
             let changed: Vec<_> = after.differences(&before).map(|part| part.0).collect();
-            let expected = |part: &&str| *part == "clock" || (keyed && *part == "keys");
+            // Answers and ended holds may leave memory at the end of any entry.
+            let is_cooling = self.world.reader.has_cold_blocks();
+            let expected = |part: &&str| match *part {
+                "clock" => true,
+                "keys" => keyed || is_cooling,
+                "holds" => is_cooling,
+                _ => false,
+            };
             assert!(changed.iter().all(expected), "{code:?} changed {changed:?}: {shown}");
         }
         code

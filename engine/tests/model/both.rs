@@ -3,43 +3,55 @@
 use std::collections::BTreeMap;
 
 use holdfast_engine::ari::LineOutcome;
+use holdfast_engine::command::Along;
 use holdfast_engine::inventory::Cell;
-use holdfast_engine::{Command, Reader};
+use holdfast_engine::{Command, Reader, Verb};
 
 use super::naive::Model;
 use crate::world::World;
 use crate::world::answer::Answer;
-use crate::world::traffic::{Dice, Step, Traffic};
+use crate::world::coverage::{Coverage, along_of, command_names};
+use crate::world::traffic::server::{RulesSwitch, ServerTraffic};
+use crate::world::traffic::{Dice, Step};
 
 /// The engine, its model, and the entry that is being filled.
 pub struct Both {
     world: World,
     model: Model,
-    traffic: Traffic,
+    traffic: ServerTraffic,
     waiting: Vec<Command>,
     pub seen: BTreeMap<String, usize>,
+    pub coverage: Coverage,
 }
 
 impl Both {
     /// With `cell_share`, one guest may hold only a share of each cell.
-    pub fn new(cell_share: bool) -> Result<Self, String> {
-        let mut traffic = Traffic::default();
-        traffic.cell_share = cell_share;
+    pub fn new(cell_share: bool, switch: RulesSwitch) -> Result<Self, String> {
+        let mut traffic = ServerTraffic::new(switch);
+        traffic.base.cell_share = cell_share;
         let waiting = traffic.founding();
-        let (world, model) = (World::unborn(), Model::default());
-        let mut both = Self { world, model, traffic, waiting, seen: BTreeMap::new() };
+        let world = World::unborn_within(Model::bounds());
+        let model = Model::default();
+        let mut both = Self {
+            world,
+            model,
+            traffic,
+            waiting,
+            seen: BTreeMap::new(),
+            coverage: Coverage::default(),
+        };
         both.apply(0)?;
         Ok(both)
     }
 
-    /// From now on, an agent holds rooms too.
-    pub const fn add_agent(&mut self) {
-        self.traffic.has_agent = true;
-    }
-
     pub fn step(&mut self, dice: &mut Dice) -> Result<(), String> {
         match self.traffic.step(dice, &self.world.reader, self.world.now) {
-            Step::Send(command) => self.waiting.push(*command),
+            Step::Send(command) => {
+                if let Some(Along::AllotIfUnchanged { allot, checksum }) = along_of(&command.verb) {
+                    self.model.note_checksum(&allot.lines, *checksum);
+                }
+                self.waiting.push(*command);
+            }
             Step::Pass(ms) => {
                 self.apply(0)?;
                 self.world.now += ms;
@@ -52,9 +64,7 @@ impl Both {
     /// Applies the waiting commands as one entry, with a timestamp `back` milliseconds too early.
     fn apply(&mut self, back: u64) -> Result<(), String> {
         let commands = std::mem::take(&mut self.waiting);
-        let cuts = commands.iter().any(|command| {
-            matches!(command.verb, holdfast_engine::Verb::Allot(_) | holdfast_engine::Verb::Tick(_))
-        });
+        let cuts = commands.iter().any(|command| may_lower_limits(&command.verb));
         let before = promises(&self.world.reader);
         let now = self.world.now;
         self.world.now.0 -= back;
@@ -64,15 +74,17 @@ impl Both {
         self.model.begin(now.0 - back);
         for (command, outcome) in commands.iter().zip(&outcomes) {
             let answer = Answer::from(outcome);
+            self.coverage.record(&command.verb, outcome);
             for name in names(&answer) {
-                *self.seen.entry(format!("{} {name}", first_word(&command.verb))).or_default() += 1;
+                for path in command_names(&command.verb) {
+                    let variant = path.rsplit("::").next().unwrap_or(path);
+                    *self.seen.entry(format!("{variant} {name}")).or_default() += 1;
+                }
                 *self.seen.entry(name).or_default() += 1;
             }
             self.model.judge(command, &answer)?;
         }
-        self.model
-            .compare(&self.world.reader)
-            .map_err(|text| format!("{text}\nafter {commands:?}\n{outcomes:?}"))?;
+        self.compare().map_err(|text| format!("{text}\nafter {commands:?}\n{outcomes:?}"))?;
         for entry in &self.model.waiting {
             *self.seen.entry(format!("waits {}", first_word(&entry.status))).or_default() += 1;
         }
@@ -85,6 +97,16 @@ impl Both {
         Ok(())
     }
 
+    /// Compares the states at the end of an entry.
+    fn compare(&mut self) -> Result<(), String> {
+        let readers = self.world.writer.feed_readers();
+        if *readers != self.model.feed_readers {
+            return Err(format!("readers {readers:?}, expected {:?}", self.model.feed_readers));
+        }
+        self.model.follow_cooling(&self.world.reader)?;
+        self.model.compare(&self.world.reader)
+    }
+
     /// Lets time pass until every hold has ended, including offers to the waitlist. Then no cell
     /// may have held rooms.
     pub fn drain(&mut self) -> Result<(), String> {
@@ -94,7 +116,7 @@ impl Both {
             self.world.now += 3 * crate::world::HOUR;
             self.world.sweep();
             self.model.begin(self.world.now.0);
-            self.model.compare(&self.world.reader)?;
+            self.compare()?;
             held = cells(&self.world.reader).map(Cell::held).sum::<u32>();
             if held == 0 {
                 return Ok(());
@@ -102,6 +124,14 @@ impl Both {
         }
         Err(format!("{held} rooms are held for ever"))
     }
+}
+
+fn may_lower_limits(verb: &Verb) -> bool {
+    matches!(verb, Verb::Allot(_) | Verb::Tick(_))
+        || matches!(
+            along_of(verb),
+            Some(Along::Allot { .. } | Along::AllotIfUnchanged { .. } | Along::AllotStaged(_))
+        )
 }
 
 fn first_word(thing: &impl std::fmt::Debug) -> String {

@@ -7,29 +7,43 @@ mod archive;
 mod ari;
 mod blocks;
 mod bookings;
+mod capacities;
 mod catalogue;
 mod changes;
+mod cold;
+mod decisions;
+mod guest_keys;
 mod holds;
+mod imports;
+mod ledger;
+mod log;
+mod moderation;
 mod money;
 mod promos;
 mod quota;
+mod registry;
 mod removal;
 mod rules;
+mod transfers;
 mod waiting;
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use holdfast_engine::ari::LineOutcome;
-use holdfast_engine::booking;
+use holdfast_engine::booking::cause::Decision;
+use holdfast_engine::booking::{self, WrappedKey};
 use holdfast_engine::catalogue::{
     Deposit, HotelDraft, HotelStatus, Policy, RatePlanDraft, RoomTypeDraft,
 };
+use holdfast_engine::cold::Met;
 use holdfast_engine::command::{Genesis, Hold as Wish, SetTaxes};
+use holdfast_engine::event::Position;
 use holdfast_engine::hold::Status;
 use holdfast_engine::ids::{
     BlockId, BookingId, HoldId, HotelId, PartnerId, RatePlanId, RoomTypeId, WaitId,
 };
-use holdfast_engine::{Code, Command, Night, Principal, Reader, Verb};
+use holdfast_engine::registry::{Key, Record};
+use holdfast_engine::{Code, Command, Night, Principal, Reader, Verb, Versioned};
 
 use self::rules::Rate;
 use crate::world::answer::{Answer, NOT_STORED};
@@ -143,7 +157,9 @@ pub struct Hold {
 pub struct Booking {
     pub hold: Hold,
     pub version: u32,
-    pub paid: i64,
+    pub ledger: ledger::Ledger,
+    /// The last decision about who pays.
+    pub decision: Option<Decision>,
     pub status: booking::Status,
     /// The cancellation fee when it was last changed.
     pub fee_floor: i64,
@@ -179,12 +195,29 @@ pub struct Model {
     touched: BTreeSet<u32>,
     pub promos: Vec<promos::Promo>,
     keys: BTreeMap<u128, (u128, Answer, u64)>,
+    /// The index of the entry, and the place of the command in it, both from 1.
+    index: u64,
+    command_number: u64,
+    versions: BTreeMap<Versioned, u32>,
+    pub feed_readers: BTreeMap<String, Position>,
+    registry: BTreeMap<Key, Record>,
+    guest_keys: BTreeMap<u128, Vec<WrappedKey>>,
+    readings: Vec<imports::Reading>,
+    cold: cold::ColdRecords,
 }
 
 impl Hold {
     /// Whether its rooms are held at this time.
     pub fn holds_at(&self, now: u64) -> bool {
         matches!(self.status, Status::Active | Status::Confirming(_)) && now < self.expires
+    }
+
+    fn status_at(&self, now: u64) -> Status {
+        if self.ended.is_none() && !self.holds_at(now) { Status::Expired } else { self.status }
+    }
+
+    fn ended_a_day_before(&self, now: u64) -> bool {
+        now >= self.ended.unwrap_or(self.expires) + DAY
     }
 
     pub fn nights(&self) -> std::ops::Range<u16> {
@@ -202,6 +235,8 @@ impl Hold {
 impl Model {
     /// Begins an entry: applies what its time alone causes.
     pub fn begin(&mut self, now: u64) {
+        self.index += 1;
+        self.command_number = 0;
         let before = self.now;
         self.now = before.max(now);
         self.release_due_blocks();
@@ -211,6 +246,7 @@ impl Model {
 
     /// Computes the expected answer to a command, and compares the engine's with it.
     pub fn judge(&mut self, command: &Command, actual: &Answer) -> Result<(), String> {
+        self.command_number += 1;
         if self.settings.is_none() && !matches!(command.verb, Verb::Genesis(_)) {
             return same(&[Code::NotConfigured.into()], actual);
         }
@@ -225,6 +261,12 @@ impl Model {
                 Code::KeyReused.into()
             };
             return same(&[expected], actual);
+        }
+        if self.cold.keys.contains_key(&idempotency.key) {
+            return self.check(command, &[Answer::Cold(Met::Answer(idempotency))], actual);
+        }
+        if let Some(refusal) = self.over_key_share(idempotency.key) {
+            return self.check(command, &[refusal], actual);
         }
         let expected = self.expect(&command.verb, actual);
         self.check(command, &expected, actual)?;
@@ -251,17 +293,17 @@ impl Model {
             self.holds.retain(|id, hold| *id != join.wish.id || !hold.perhaps_forgotten);
             self.waiting.retain(|entry| entry.id != join.id || !entry.perhaps_forgotten);
         }
-        // The same for a hold that expired long ago and is to be revived.
-        let revived = match verb {
-            Verb::BeginPayment(verb) if verb.revive => Some(verb.hold),
-            Verb::Confirm(verb) if verb.revive => Some(verb.hold),
-            _ => None,
-        };
-        if let Some(hold) = revived.and_then(|id| self.holds.get(&id))
-            && hold.perhaps_forgotten
-            && *actual == Code::NotFound.into()
-        {
-            return vec![Code::NotFound.into()];
+        if let Some(id) = cold::named_hold(verb) {
+            match self.holds.get(&id) {
+                None if self.cold.holds.contains_key(&id) => {
+                    return vec![Answer::Cold(Met::Hold(id))];
+                }
+                // The engine also says whether it still has a hold that ended long ago.
+                Some(hold) if hold.perhaps_forgotten && *actual == Code::NotFound.into() => {
+                    return vec![Code::NotFound.into()];
+                }
+                _ => {}
+            }
         }
         let versions = |model: &Self| {
             let hotels = model.hotels.iter().zip(0..).map(|(hotel, ix)| (ix, hotel.version));
@@ -330,11 +372,11 @@ impl Model {
             Verb::BeginPayment(verb) => self.begin_payment(verb),
             Verb::DeclinePayment(verb) => self.decline_payment(verb),
             Verb::Confirm(verb) => self.confirm(verb),
-            Verb::Cancel(verb) => vec![self.cancel(verb)],
+            Verb::Cancel(verb) => vec![self.cancel(verb, None)],
             Verb::CheckIn(verb) => vec![self.check_in(verb)],
             Verb::CheckOut(verb) => vec![self.check_out(verb)],
-            Verb::Modify(verb) => vec![self.modify(verb)],
-            Verb::NoShow(verb) => vec![self.no_show(verb)],
+            Verb::Modify(verb) => vec![self.modify(verb, None)],
+            Verb::NoShow(verb) => vec![self.no_show(verb, None)],
             Verb::SetTaxes(verb) => vec![self.set_taxes(*verb)],
             Verb::AddBlock(verb) => vec![self.add_block(verb)],
             Verb::ChangeBlock(verb) => vec![self.change_block(verb)],
@@ -347,14 +389,12 @@ impl Model {
             Verb::AddPromo(verb) => vec![self.add_promo(verb)],
             Verb::ChangePromo(verb) => vec![self.change_promo(verb)],
             Verb::RemovePromo(verb) => vec![self.remove_promo(verb)],
-            Verb::SetVersion(verb) if verb.version == verb.of.base() => vec![Answer::Done],
-            Verb::SetVersion(_) => vec![Code::StateConflict.into()],
-            // Traffic does not contain it, and it affects no sale.
-            Verb::ConfirmFeed(_) => vec![Answer::Done],
-            Verb::Transact(_) => unreachable!("traffic has no transactions"),
-            Verb::Decide(_) | Verb::Cold(_) | Verb::Undo(_) => {
-                unreachable!("traffic stays under the first rules")
-            }
+            Verb::SetVersion(verb) => vec![self.set_version(*verb)],
+            Verb::ConfirmFeed(verb) => vec![self.confirm_feed(verb)],
+            Verb::Transact(verb) => vec![self.transact(verb)],
+            Verb::Decide(verb) => vec![self.decide(verb)],
+            Verb::Cold(verb) => vec![self.run_cold(verb)],
+            Verb::Undo(verb) => vec![self.undo(verb)],
         }
     }
 
@@ -380,10 +420,15 @@ impl Model {
         self.closed.retain(|&(_, night)| night >= self.window.0);
         self.rates.retain(|&(_, night), _| night >= self.window.0);
         self.keys.retain(|_, kept| self.now < kept.2 + 24 * HOUR);
-        self.holds.retain(|_, hold| hold.ended.is_none_or(|ended| self.now < ended + 24 * HOUR));
+        self.holds.retain(|id, hold| {
+            hold.ended.is_none()
+                || !hold.ended_a_day_before(self.now)
+                || self.cold.once_cold.contains(id)
+        });
         for hold in self.holds.values_mut() {
-            hold.perhaps_forgotten |= hold.ended.is_none() && self.now >= hold.expires + 24 * HOUR;
+            hold.perhaps_forgotten |= hold.ended_a_day_before(self.now);
         }
+        self.registry.retain(|_, record| record.value.expires_ms.is_none_or(|at| self.now < at.0));
         self.forget_waiting();
         self.touch_all();
         Answer::Ticked { retired_nights: self.window.0 - before, forgotten: 0 }
@@ -474,6 +519,9 @@ impl Model {
                 }
             }
         }
+        self.compare_hotels(reader)?;
+        self.compare_registry(reader)?;
+        self.compare_guest_keys(reader)?;
         self.compare_waiting(reader)?;
         self.compare_bookings(reader)?;
         self.compare_promos(reader)?;
@@ -529,6 +577,7 @@ fn is_kept(verb: &Verb, answer: &Answer) -> bool {
             gives_up_without_rooms(verb)
         }
         Answer::Refused(no) => !NOT_STORED.contains(&no.code),
+        Answer::Outdated | Answer::Cold(_) => false,
         _ => !matches!(verb, Verb::BeginPayment(_)),
     }
 }
@@ -536,7 +585,7 @@ fn is_kept(verb: &Verb, answer: &Answer) -> bool {
 /// Whether missing rooms complete the request.
 fn gives_up_without_rooms(verb: &Verb) -> bool {
     match verb {
-        Verb::Modify(_) => true,
+        Verb::Modify(_) | Verb::Decide(_) => true,
         Verb::BeginPayment(verb) => verb.revive,
         Verb::Confirm(verb) => verb.revive,
         _ => false,

@@ -4,6 +4,7 @@ use holdfast_engine::ari::LineOutcome;
 use holdfast_engine::block;
 use holdfast_engine::booking;
 use holdfast_engine::catalogue::HotelStatus;
+use holdfast_engine::cold::Met;
 use holdfast_engine::hold::{self, Hold};
 use holdfast_engine::ids::WaitId;
 use holdfast_engine::ids::{BlockId, BookingId, HoldId, HotelIx, PromoId, RatePlanIx, RoomTypeIx};
@@ -126,6 +127,9 @@ pub enum Answer {
         version: u32,
         removed: bool,
     },
+    Answered(Vec<u8>),
+    Outdated,
+    Cold(Met),
 }
 
 /// A refusal. Blockers are sorted text, so that their order does not matter.
@@ -235,8 +239,9 @@ impl From<&Outcome> for Answer {
             Outcome::Block(block) => {
                 Self::Block { id: block.id, version: block.version, status: block.status }
             }
-            Outcome::Cold(_) => unreachable!("traffic stays under the first rules"),
-            Outcome::Answered(_) | Outcome::Outdated => unreachable!("traffic has no transactions"),
+            Outcome::Cold(met) => Self::Cold(**met),
+            Outcome::Answered(bytes) => Self::Answered(bytes.to_vec()),
+            Outcome::Outdated => Self::Outdated,
             Outcome::Promo(promo) => {
                 Self::Promo { id: promo.id, version: promo.version, removed: promo.removed }
             }

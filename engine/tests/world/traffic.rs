@@ -3,12 +3,13 @@
 //!
 //! Every choice comes from the caller's dice, so the same dice give the same log. It reads the
 //! state only as a door does, to name what exists and to make quotes. It does not know which
-//! outcome is right.
+//! outcome is right. Stored logs were made from this stream, so new commands go into [`server`].
 
 mod blocks;
 mod changes;
 mod money;
 mod promos;
+pub mod server;
 mod waiting;
 
 use std::collections::BTreeMap;

@@ -5,13 +5,18 @@
 
 use std::io::Cursor;
 
-use holdfast_engine::codec;
 use holdfast_engine::cold::Row;
+use holdfast_engine::command::Cold;
 use holdfast_engine::limits::BATCH_BYTES_MAX;
-use holdfast_snapshot::ColdBlock;
+use holdfast_engine::{Verb, codec};
+use holdfast_snapshot::{ArchiveSegment, ColdBlock};
 use xxhash_rust::xxh3::xxh3_64_with_seed;
 
+use crate::input::dice;
 use crate::target::{MIB, Target};
+use crate::world::World;
+use crate::world::traffic::Step;
+use crate::world::traffic::server::{RulesSwitch, ServerTraffic};
 
 /// The decoder reserves memory for the length that a list announces, up to the size of an entry.
 pub const TARGET: Target =
@@ -27,14 +32,35 @@ const START: &[u8] = b"HFCOLD\r\n\x01\x00";
 const HEAD_BYTES: usize = START.len() + 64 * 16;
 
 fn seeds() -> Vec<Vec<u8>> {
-    let mut seeds = vec![FIXTURE.to_vec()];
-    let mut frames = &FIXTURE[HEAD_BYTES..];
-    for entry in FIXTURE[START.len()..HEAD_BYTES].chunks(16) {
+    [vec![FIXTURE.to_vec()], frame_contents(FIXTURE), frame_contents(&after_traffic())].concat()
+}
+
+/// A file with more kinds of answers than the fixture has.
+fn after_traffic() -> Vec<u8> {
+    let mut world = World::unborn();
+    let mut traffic = ServerTraffic::new(RulesSwitch::AtStart);
+    world.apply(traffic.founding());
+    let generation = (0..10_000).find_map(|step| {
+        if let Step::Send(command) = traffic.step(&mut dice(step), &world.reader, world.now) {
+            world.apply(vec![*command]);
+        }
+        // Again at each step, because the traffic sets other numbers.
+        world.run(Verb::Cold(Cold::Keep(4)));
+        world.writer.take_generations().pop()
+    });
+    let generation = generation.expect("the traffic fills a generation");
+    ArchiveSegment::of_generation(&generation).expect("a generation is written").1
+}
+
+fn frame_contents(file: &[u8]) -> Vec<Vec<u8>> {
+    let mut contents = Vec::new();
+    let mut frames = &file[HEAD_BYTES..];
+    for entry in file[START.len()..HEAD_BYTES].chunks(16) {
         let length = number(entry, 0).expect("an entry begins with a length") as usize;
-        let frame = frames.split_off(..length).expect("the fixture is whole");
-        seeds.push(zstd::decode_all(frame).expect("a frame is decompressed"));
+        let frame = frames.split_off(..length).expect("the file is whole");
+        contents.push(zstd::decode_all(frame).expect("a frame is decompressed"));
     }
-    seeds
+    contents
 }
 
 fn check(input: &[u8]) -> bool {

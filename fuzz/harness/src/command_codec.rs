@@ -4,9 +4,10 @@
 //! decoded must be the same after another round trip, in an entry and alone.
 
 use holdfast_engine::limits::BATCH_BYTES_MAX;
-use holdfast_engine::{Encoding, StoredBatch};
+use holdfast_engine::{Batch, Encoding, StoredBatch};
 
 use crate::input::hex_lines;
+use crate::seed_traffic::for_each_sequence;
 use crate::target::{MIB, Target};
 
 /// The decoder reserves memory for the length that a list announces, up to the size of an entry.
@@ -16,7 +17,13 @@ pub const TARGET: Target =
 fn seeds() -> Vec<Vec<u8>> {
     let current = hex_lines(include_str!("../../../engine/tests/fixtures/verbs.hex"));
     let legacy = hex_lines(include_str!("../../../engine/tests/fixtures/verbs-8da6aff.hex"));
-    [current, legacy].concat()
+    let mut seeds = [current, legacy].concat();
+    // The fixtures have every command, but not every sub-command.
+    for_each_sequence(|commands, world| {
+        let commands = commands[commands.len() - 1..].to_vec();
+        seeds.push(Encoding::newest().write(&Batch { at_ms: world.now, commands }));
+    });
+    seeds
 }
 
 fn check(input: &[u8]) -> bool {

@@ -7,31 +7,23 @@ use holdfast_engine::limits::BATCH_BYTES_MAX;
 use holdfast_engine::{Command, codec};
 
 use crate::engine::hostile::besieged::{Besieged, is_answered};
-use crate::input::dice;
+use crate::seed_traffic::for_each_sequence;
 use crate::target::{MIB, Target};
-use crate::world::traffic::Step;
 
 pub const TARGET: Target =
     Target { name: "commands", seeds, check, memory_max: BATCH_BYTES_MAX + 64 * MIB };
 
-const SEED_COMMANDS: usize = 8;
-
-/// Ordinary traffic, without the commands that are refused.
+/// Ordinary traffic, in which every kind of command is accepted at least once.
 fn seeds() -> Vec<Vec<u8>> {
-    let seed = |number: u64| {
-        let mut besieged = Besieged::new();
-        let taken = (number << 32..).filter_map(|step| {
-            let world = &besieged.world;
-            match besieged.traffic.step(&mut dice(step), &world.reader, world.now) {
-                Step::Send(command) => besieged.send(*command.clone()).is_none().then_some(command),
-                Step::Pass(_) | Step::Rewind(_) => None,
-            }
-        });
+    let mut seeds = Vec::new();
+    for_each_sequence(|commands, _| {
         let mut bytes = Vec::new();
-        taken.take(SEED_COMMANDS).for_each(|command| codec::encode_into(&command, &mut bytes));
-        bytes
-    };
-    (0..32).map(seed).collect()
+        for command in commands {
+            codec::encode_into(command, &mut bytes);
+        }
+        seeds.push(bytes);
+    });
+    seeds
 }
 
 fn check(mut input: &[u8]) -> bool {

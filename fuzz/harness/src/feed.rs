@@ -4,10 +4,11 @@
 //! changes, and skipping to a position agrees with reading up to it.
 
 use holdfast_snapshot::feed::block::{HEAD_BYTES, Head, Open, Start, Wanted, skip_to};
-use holdfast_snapshot::feed::{Raw, frames};
+use holdfast_snapshot::feed::{Applied, PublicIds, Raw, frames};
 use xxhash_rust::xxh3::{xxh3_64, xxh3_64_with_seed};
 
 use crate::input::hex_lines;
+use crate::seed_traffic::for_each_sequence;
 use crate::target::{MIB, Target};
 
 pub const TARGET: Target = Target { name: "feed", seeds, check, memory_max: 4 * MIB };
@@ -17,6 +18,20 @@ fn seeds() -> Vec<Vec<u8>> {
     let several = seeds[..3].concat();
     let (_, block) = sealed(&frames(&several).flatten().collect::<Vec<_>>());
     seeds.extend([several, block]);
+    for_each_sequence(|commands, world| {
+        let applied = Applied {
+            index: world.index,
+            at_ms: world.now,
+            commands: &commands[commands.len() - 1..],
+            events: &world.events,
+            ends: world.writer.event_ends(),
+        };
+        PublicIds::new(world.reader.clone()).changes(&applied, |change| {
+            let mut bytes = Vec::new();
+            change.write(&mut bytes);
+            seeds.push(bytes);
+        });
+    });
     seeds
 }
 

@@ -16,6 +16,7 @@ pub mod model;
 pub mod ndjson;
 pub mod peer_frames;
 pub mod peer_messages;
+mod seed_traffic;
 pub mod snapshot;
 mod target;
 pub mod typed;

@@ -6,15 +6,18 @@
 
 use std::io::Read;
 
-use holdfast_engine::Able;
+use holdfast_engine::command::{Along, Cold};
 use holdfast_engine::limits::BATCH_BYTES_MAX;
+use holdfast_engine::{Able, Verb};
 use holdfast_snapshot::{Block, LoadError, Loaded, Meta, Reader, Writer, load_from};
 use xxhash_rust::xxh3::{xxh3_64_with_seed, xxh3_128};
 
 use crate::input::{dice, trickle};
 use crate::target::{MIB, Target};
 use crate::world::World;
-use crate::world::traffic::{Step, Traffic};
+use crate::world::coverage::along_of;
+use crate::world::traffic::Step;
+use crate::world::traffic::server::{RulesSwitch, ServerTraffic};
 
 pub const TARGET: Target =
     Target { name: "snapshot", seeds, check, memory_max: BATCH_BYTES_MAX + 64 * MIB };
@@ -23,19 +26,27 @@ fn seeds() -> Vec<Vec<u8>> {
     vec![
         include_bytes!("../../../snapshot/tests/fixtures/version-1.hfsnap").to_vec(),
         include_bytes!("../../../snapshot/tests/fixtures/version-1-terms-1.hfsnap").to_vec(),
-        after_traffic(),
+        after_traffic(RulesSwitch::Never),
+        after_traffic(RulesSwitch::AtStep(75)),
+        after_traffic(RulesSwitch::AtStart),
     ]
 }
 
 /// A snapshot with more kinds of records than the fixtures have.
-fn after_traffic() -> Vec<u8> {
-    let (mut world, mut traffic) = (World::unborn(), Traffic::default());
+fn after_traffic(switch: RulesSwitch) -> Vec<u8> {
+    let mut world = World::unborn();
+    let mut traffic = ServerTraffic::new(switch);
     world.apply(traffic.founding());
     for step in 0..150 {
-        if let Step::Send(command) = traffic.step(&mut dice(step), &world.reader, world.now) {
+        // A state cannot write what it has archived.
+        if let Step::Send(command) = traffic.step(&mut dice(step), &world.reader, world.now)
+            && !matches!(along_of(&command.verb), Some(Along::Archive(_)))
+        {
             world.apply(vec![*command]);
         }
     }
+    // Under the newest rules, this moves a block of answers out of memory.
+    world.run(Verb::Cold(Cold::Keep(4)));
     let (index, log_time_ms) = (world.index, world.now.0);
     let meta = Meta { cluster: 1, index, log_time_ms, ..Meta::default() };
     write(&mut world.writer, &meta)

@@ -24,6 +24,7 @@ impl Model {
             .bookings
             .iter()
             .filter(|(_, booking)| over(booking.hold.check_out))
+            .filter(|(_, booking)| !(self.has_rules(2) && booking.has_open_money()))
             .map(|(&id, booking)| (booking.hold.check_out, part(id), id))
             .collect();
         due.sort_unstable();
@@ -38,10 +39,12 @@ impl Model {
     /// Memory has exactly the bookings that were not archived.
     pub(super) fn compare_bookings(&self, reader: &Reader) -> Result<(), String> {
         for (&id, booking) in &self.bookings {
-            let seen = reader.booking(id).map(|found| (found.version, found.status));
-            if seen != Some((booking.version, booking.status)) {
+            let found = reader.booking(id).ok_or_else(|| format!("{id} is not in memory"))?;
+            let seen = (found.version, found.status);
+            if seen != (booking.version, booking.status) {
                 return Err(format!("{id} is {seen:?}, expected {:?}", booking.status));
             }
+            booking.compare_money(&found)?;
         }
         let leaving = reader.leaving_count();
         if leaving != self.archived.len() {

@@ -20,7 +20,7 @@ type Field = (bool, u32, u16, &'static str);
 /// A night of a room type or plan, and its new value.
 type Write<T> = ((u32, u16), T);
 
-fn nights(line: &Line) -> Vec<u16> {
+pub(super) fn nights(line: &Line) -> Vec<u16> {
     let all = line.from.0..line.to.0.saturating_add(1);
     all.filter(|&night| line.days.contains(Night(night))).collect()
 }

@@ -1,13 +1,15 @@
-//! Bookings after their confirmation: cancellation, check-in, check-out, no-show.
+//! Bookings after their confirmation: cancellation, check-in, check-out, no-show, undo.
 
+use holdfast_engine::booking::cause::Cause;
 use holdfast_engine::booking::{Departure, Settlement, Status};
 use holdfast_engine::civil::LogTimeMs;
-use holdfast_engine::command::{Cancel, CheckIn, CheckOut, NoShow};
-use holdfast_engine::ids::BookingId;
-use holdfast_engine::money::Amount;
-use holdfast_engine::{Code, Principal};
+use holdfast_engine::command::{Cancel, CheckIn, CheckOut, NoShow, Undo};
+use holdfast_engine::ids::{BookingId, RoomTypeIx};
+use holdfast_engine::refusal::{Blocker, Layer, Reason};
+use holdfast_engine::{Code, Night, Principal};
 
 use super::catalogue::acts;
+use super::holds::refuse;
 use super::{Booking, Hotel, Line, Model, money};
 use crate::world::answer::Answer;
 use crate::world::traffic::ZONES;
@@ -28,17 +30,6 @@ impl Booking {
             Status::CheckedOut(departure) => night < departure.on.0,
             Status::Cancelled(_) => false,
             Status::NoShow(_) => night == self.hold.check_in,
-        }
-    }
-
-    fn settle(&self, fee: i64, at_ms: u64) -> Settlement {
-        let (refund, owed) =
-            if self.paid > fee { (self.paid - fee, 0) } else { (0, fee - self.paid) };
-        Settlement {
-            at_ms: LogTimeMs(at_ms),
-            fee: Amount(fee),
-            refund: Amount(refund),
-            owed: Amount(owed),
         }
     }
 }
@@ -75,7 +66,7 @@ impl Model {
         })
     }
 
-    pub(super) fn cancel(&mut self, verb: &Cancel) -> Answer {
+    pub(super) fn cancel(&mut self, verb: &Cancel, cause: Option<&Cause>) -> Answer {
         let Some(mut booking) = self.bookings.get(&verb.booking).cloned() else {
             return Code::NotFound.into();
         };
@@ -95,7 +86,11 @@ impl Model {
             return Code::BookingState.into();
         }
         let fee = self.cancellation_fee(&booking);
-        booking.status = Status::Cancelled(booking.settle(fee, self.now));
+        let fee = match self.decide_fee(&mut booking, verb.principal, cause, fee, 0) {
+            Ok(fee) => fee,
+            Err(code) => return code.into(),
+        };
+        booking.status = Status::Cancelled(self.settlement(&booking, fee));
         booking.version += 1;
         let answer = cancelled(verb.booking, &booking);
         self.touch(booking.hold.hotel);
@@ -153,14 +148,14 @@ impl Model {
             Ok(found) => found,
             Err(answer) => return answer,
         };
-        let on = holdfast_engine::Night(today(&booking, self.now));
+        let on = Night(today(&booking, self.now));
         let departure = Departure { at_ms: LogTimeMs(self.now), on };
         self.change(verb.booking, booking, Status::CheckedOut(departure))
     }
 
-    pub(super) fn no_show(&mut self, verb: &NoShow) -> Answer {
+    pub(super) fn no_show(&mut self, verb: &NoShow, cause: Option<&Cause>) -> Answer {
         let asked = (verb.booking, verb.principal, verb.version);
-        let (booking, _) = match self.standing(asked, Status::Confirmed) {
+        let (mut booking, _) = match self.standing(asked, Status::Confirmed) {
             Ok(found) => found,
             Err(answer) => return answer,
         };
@@ -174,8 +169,65 @@ impl Model {
         let fee = self.fees(&booking, |line, total, nightly| {
             money::fee(&line.policy, place, at, (total, nightly))
         });
-        let settlement = booking.settle(fee, self.now);
+        let fee = match self.decide_fee(&mut booking, verb.principal, cause, fee, 0) {
+            Ok(fee) => fee,
+            Err(code) => return code.into(),
+        };
+        let settlement = self.settlement(&booking, fee);
         self.change(verb.booking, booking, Status::NoShow(settlement))
+    }
+
+    pub(super) fn undo(&mut self, verb: &Undo) -> Answer {
+        if !self.has_rules(2) {
+            return Code::Malformed.into();
+        }
+        let Some(booking) = self.bookings.get(&verb.booking).cloned() else {
+            return Code::NotFound.into();
+        };
+        if !acts(verb.principal, self.hotels[booking.hold.hotel as usize].partner) {
+            return Code::NotFound.into();
+        }
+        let earlier = match booking.status {
+            Status::CheckedIn | Status::NoShow(_) => Status::Confirmed,
+            Status::CheckedOut(_) => Status::CheckedIn,
+            Status::Confirmed | Status::Cancelled(_) => return Code::BookingState.into(),
+        };
+        if verb.version.is_some_and(|version| version != booking.version) {
+            return Code::VersionMismatch.into();
+        }
+        if self.now > midnight(&booking, booking.hold.check_out) + 48 * HOUR {
+            return Code::BookingState.into();
+        }
+        let blockers = self.resold_nights(&booking);
+        if !blockers.is_empty() {
+            return refuse(&blockers);
+        }
+        self.change(verb.booking, booking, earlier)
+    }
+
+    /// The nights that a booking has given back, and that neither general sale nor its block has.
+    fn resold_nights(&self, booking: &Booking) -> Vec<Blocker> {
+        let hold = &booking.hold;
+        let mut found = Vec::new();
+        for night in
+            hold.nights().filter(|&night| night >= self.window.0 && !booking.is_sold(night))
+        {
+            for (ix, room_type) in (0..).zip(&self.room_types) {
+                let wanted = hold.rooms_of(ix, night);
+                let in_block = hold.block.map_or(0, |block| self.left_of(block, ix, night));
+                let free = if room_type.removed { 0 } else { self.left(ix, night) + in_block };
+                if free < wanted {
+                    let reason = Reason::Insufficient {
+                        free: free as u16,
+                        wanted: wanted as u16,
+                        held: self.held(ix, night) as u16,
+                    };
+                    let layer = Layer::RoomType(RoomTypeIx(ix));
+                    found.push(Blocker { reason, layer, night: Night(night) });
+                }
+            }
+        }
+        found
     }
 }
 

@@ -115,6 +115,7 @@ impl Model {
 
     pub(super) fn set_hotel_status(&mut self, verb: &SetHotelStatus) -> Answer {
         use HotelStatus::{Draft, Live, Pending, Suspended};
+        let can_send_back = self.has_rules(2);
         let Some(hotel) = self.hotel_of(verb.hotel, verb.principal) else {
             return Code::NotFound.into();
         };
@@ -122,6 +123,7 @@ impl Model {
             let by_admin = matches!(verb.principal, Principal::Admin(_));
             let may = match (hotel.status, verb.status) {
                 (Draft, Pending) => true,
+                (Pending, Draft) => by_admin && can_send_back,
                 (Pending | Suspended, Live) | (Live | Pending, Suspended) => by_admin,
                 _ => false,
             };

@@ -3,8 +3,10 @@
 use std::collections::BTreeMap;
 
 use holdfast_engine::booking::Status;
+use holdfast_engine::booking::cause::Cause;
 use holdfast_engine::catalogue::HotelStatus;
 use holdfast_engine::command::{HoldLine, Modify};
+use holdfast_engine::ids::RoomTypeIx;
 use holdfast_engine::money::Amount;
 use holdfast_engine::refusal::{Blocker, Layer, Reason};
 use holdfast_engine::stay::StayRequest;
@@ -52,7 +54,7 @@ fn rooms(lines: &[Line], wanted: Option<&[HoldLine]>) -> Vec<Rooms> {
 }
 
 impl Model {
-    pub(super) fn modify(&mut self, verb: &Modify) -> Answer {
+    pub(super) fn modify(&mut self, verb: &Modify, cause: Option<&Cause>) -> Answer {
         let (lines, guest) = (&verb.wanted.lines, &verb.guest);
         let malformed = |lines: &Vec<HoldLine>| {
             let odd = |line: &HoldLine| !(1..=1_000).contains(&line.quantity) || line.adults == 0;
@@ -63,7 +65,7 @@ impl Model {
         {
             return Code::Malformed.into();
         }
-        let Some(booking) = self.bookings.get(&verb.booking).cloned() else {
+        let Some(mut booking) = self.bookings.get(&verb.booking).cloned() else {
             return Code::NotFound.into();
         };
         let partner = self.hotels[booking.hold.hotel as usize].partner;
@@ -73,6 +75,9 @@ impl Model {
         if verb.version.is_some_and(|version| version != booking.version) {
             return Code::VersionMismatch.into();
         }
+        if guest.as_ref().is_some_and(|sealed| !self.has_room_for_guest(sealed.guest)) {
+            return Code::CapacityReached.into();
+        }
         let hold = match self.terms_after(&booking, &verb.wanted) {
             Ok(hold) => hold,
             Err(answer) => return answer,
@@ -80,7 +85,14 @@ impl Model {
         if verb.expected_total.is_some_and(|expected| expected != Amount(hold.total)) {
             return price_changed(hold.total);
         }
-        let fee_floor = self.cancellation_fee(&booking);
+        let fee_floor = match self.decide_fee_floor(&mut booking, verb.principal, cause, hold.total)
+        {
+            Ok(fee_floor) => fee_floor,
+            Err(code) => return code.into(),
+        };
+        if let Some(sealed) = guest {
+            self.keep_guest_key(sealed.guest, verb.guest_key.as_ref());
+        }
         let after = Booking { hold, version: booking.version + 1, fee_floor, ..booking };
         let answer = changed(verb.booking, &after);
         self.touch(after.hold.hotel);
@@ -197,13 +209,19 @@ impl Model {
             }));
         }
         for kind in 0..self.room_types.len() as u32 {
+            let mut first_extra = None;
             for night in after.nights() {
                 let of_kind = all.iter().filter(|rooms| rooms.wish.room_type.0 == kind);
                 let wanted: i64 = of_kind.map(|rooms| i64::from(rooms.wish.quantity)).sum();
                 let extra = wanted - before.rooms_of(kind, night);
                 if extra > 0 {
+                    first_extra = first_extra.or(Some(Night(night)));
                     found.extend(self.cell_blockers(before.hotel, (kind, night), extra));
                 }
+            }
+            if let Some(night) = first_extra.filter(|_| self.is_withheld(kind)) {
+                let layer = Layer::RoomType(RoomTypeIx(kind));
+                found.push(Blocker { reason: Reason::Closed, layer, night });
             }
         }
         Some(found)

@@ -14,6 +14,7 @@ use holdfast_engine::refusal::{Blocker, Layer, Reason};
 use holdfast_engine::{Code, Night, Principal};
 
 use super::catalogue::acts;
+use super::ledger::Ledger;
 use super::{Booking, Hold, Hotel, Line, Model, Price, money, promos};
 use crate::world::MINUTE;
 use crate::world::answer::{Answer, No};
@@ -49,7 +50,19 @@ pub(super) fn price_changed(total: i64) -> Answer {
     Answer::Refused(No { total: Some(total), ..Code::PriceChanged.into() })
 }
 
+pub(super) fn is_malformed_confirmation(verb: &Confirm) -> bool {
+    verb.guest.bytes.len() > 16_384
+        || (verb.revive && verb.expected_total.is_none())
+        || Ledger::of(&verb.payment).paid() != verb.payment.amount.0
+}
+
 impl Hold {
+    /// The request for the same rooms again, at any price.
+    pub(super) fn repeated_request(&self) -> Wish {
+        let lines = self.lines.iter().map(wish_of).collect();
+        Wish { expected_total: None, ttl_s: 900, lines, ..self.wish.clone() }
+    }
+
     /// The latest time at which it can expire.
     fn latest(&self) -> u64 {
         self.created + MINUTE * if self.waitlist.is_some() { 120 } else { 45 }
@@ -160,8 +173,7 @@ impl Model {
     /// Takes the rooms of an expired hold again, like a new hold, for no more than the agreed
     /// total.
     fn revive(&mut self, hold: &Hold, agreed: i64) -> Result<Hold, Answer> {
-        let lines = hold.lines.iter().map(wish_of).collect();
-        let wish = Wish { expected_total: None, ttl_s: 900, lines, ..hold.wish.clone() };
+        let wish = hold.repeated_request();
         let priced = self.priced(&wish)?;
         if priced.1 > agreed {
             return Err(price_changed(priced.1));
@@ -195,6 +207,9 @@ impl Model {
         }
         let mut wanted: BTreeMap<u32, i64> = BTreeMap::new();
         for line in &wish.lines {
+            if self.is_withheld(line.room_type.0) {
+                return None;
+            }
             *wanted.entry(line.room_type.0).or_default() += i64::from(line.quantity);
             let stay = (check_in.0, check_out.0);
             found.extend(self.line_blockers(wish.hotel.0, line, stay)?);
@@ -357,26 +372,16 @@ impl Model {
     }
 
     /// The hold and its status at this time, if the principal may use it.
-    fn find(&self, id: HoldId, principal: Principal) -> Option<(Hold, Status)> {
+    pub(super) fn find(&self, id: HoldId, principal: Principal) -> Option<(Hold, Status)> {
         let hold = self.holds.get(&id)?;
         let partner = self.hotels[hold.hotel as usize].partner;
         if hold.principal != principal && !acts(principal, partner) {
             return None;
         }
-        let ran_out = matches!(hold.status, Status::Active | Status::Confirming(_))
-            && !hold.holds_at(self.now);
-        Some((hold.clone(), if ran_out { Status::Expired } else { hold.status }))
+        Some((hold.clone(), hold.status_at(self.now)))
     }
 
-    /// This answer, or also "not found" if the hold expired long ago.
-    fn or_forgotten(&self, hold: HoldId, answer: Answer) -> Vec<Answer> {
-        if self.holds.get(&hold).is_some_and(|hold| hold.perhaps_forgotten) {
-            return vec![answer, Code::NotFound.into()];
-        }
-        vec![answer]
-    }
-
-    fn put(&mut self, hold: Hold) -> Answer {
+    pub(super) fn put(&mut self, hold: Hold) -> Answer {
         let answer = Answer::HoldChanged {
             id: hold.id,
             status: hold.status,
@@ -399,7 +404,7 @@ impl Model {
             return vec![Code::NotFound.into()];
         };
         if status != Status::Active {
-            return self.or_forgotten(verb.hold, over(status));
+            return vec![over(status)];
         }
         if self.is_waited_for(&hold) {
             return vec![Code::HoldWaitlistWaiting.into()];
@@ -428,7 +433,7 @@ impl Model {
                 vec![self.put(hold)]
             }
             Status::Released => vec![self.put(hold)],
-            status => self.or_forgotten(verb.hold, over(status)),
+            status => vec![over(status)],
         }
     }
 
@@ -444,7 +449,7 @@ impl Model {
             (Status::Expired, Some(agreed)) if verb.revive => {
                 hold = match self.revive(&hold, agreed.0) {
                     Ok(hold) => hold,
-                    Err(answer) => return self.or_forgotten(verb.hold, answer),
+                    Err(answer) => return vec![answer],
                 };
                 // After a declined payment it is expired again.
                 let (intent, key) = (verb.intent, verb.key);
@@ -455,7 +460,7 @@ impl Model {
             (Status::Confirming(payment), _) if payment.key == verb.key => {
                 return vec![self.put(hold)];
             }
-            (status, _) => return self.or_forgotten(verb.hold, over(status)),
+            (status, _) => return vec![over(status)],
         }
         if verb.expected_total.is_some_and(|expected| expected != Amount(hold.total)) {
             return vec![price_changed(hold.total)];
@@ -479,12 +484,12 @@ impl Model {
                 vec![Code::PaymentDeclined.into()]
             }
             Status::Active => vec![Code::HoldNotConfirming.into()],
-            status => self.or_forgotten(verb.hold, over(status)),
+            status => vec![over(status)],
         }
     }
 
     pub(super) fn confirm(&mut self, verb: &Confirm) -> Vec<Answer> {
-        if verb.guest.bytes.len() > 16_384 || (verb.revive && verb.expected_total.is_none()) {
+        if is_malformed_confirmation(verb) {
             return vec![Code::Malformed.into()];
         }
         let Some((mut hold, status)) = self.find(verb.hold, verb.principal) else {
@@ -496,39 +501,55 @@ impl Model {
             (Status::Active, Some(_), _) => return vec![Code::HoldNotConfirming.into()],
             (Status::Confirming(payment), Some(intent), _) if payment.intent == intent => {}
             (Status::Expired, None, Some(limit)) if verb.revive => {
-                let before = self.holds.clone();
-                match self.revive(&hold, limit.0) {
-                    Err(answer) => return self.or_forgotten(verb.hold, answer),
-                    Ok(_) if self.bookings.contains_key(&verb.booking) => {
-                        self.holds = before;
-                        return vec![Code::StateConflict.into()];
-                    }
-                    Ok(revived) => hold = revived,
-                }
+                let before = (self.holds.clone(), self.touched.clone());
+                hold = match self.revive(&hold, limit.0) {
+                    Ok(revived) => revived,
+                    Err(answer) => return vec![answer],
+                };
+                // The revival takes effect only with the sale, which may still be refused.
+                (self.holds, self.touched) = before;
                 agreed = None;
             }
-            (status, ..) => return self.or_forgotten(verb.hold, over(status)),
+            (status, ..) => return vec![over(status)],
         }
         if agreed.is_some_and(|expected| expected != Amount(hold.total)) {
             return vec![price_changed(hold.total)];
         }
-        if self.bookings.contains_key(&verb.booking) {
-            return vec![Code::StateConflict.into()];
+        match self.why_not_sold(verb) {
+            Some(code) => vec![code.into()],
+            None => vec![self.sell(hold, verb)],
         }
+    }
+
+    pub(super) fn why_not_sold(&self, verb: &Confirm) -> Option<Code> {
+        if self.bookings.contains_key(&verb.booking) {
+            return Some(Code::StateConflict);
+        }
+        (!self.has_room_for_guest(verb.guest.guest)).then_some(Code::CapacityReached)
+    }
+
+    /// Turns the hold into a booking.
+    pub(super) fn sell(&mut self, mut hold: Hold, verb: &Confirm) -> Answer {
         hold.status = Status::Confirmed(verb.booking);
         hold.ended = Some(self.now);
-        let (total, paid) = (hold.total, verb.payment.amount);
-        let status = booking::Status::Confirmed;
-        let booking =
-            Booking { hold: hold.clone(), version: 1, paid: paid.0, status, fee_floor: 0 };
+        let total = hold.total;
+        let booking = Booking {
+            hold: hold.clone(),
+            version: 1,
+            ledger: Ledger::of(&verb.payment),
+            decision: None,
+            status: booking::Status::Confirmed,
+            fee_floor: 0,
+        };
         self.bookings.insert(verb.booking, booking);
+        self.keep_guest_key(verb.guest.guest, verb.guest_key.as_ref());
         self.put(hold);
-        vec![Answer::Booked { id: verb.booking, hold: verb.hold, total }]
+        Answer::Booked { id: verb.booking, hold: verb.hold, total }
     }
 }
 
 /// Why a hold can no longer be used.
-fn over(status: Status) -> Answer {
+pub(super) fn over(status: Status) -> Answer {
     match status {
         Status::Active => unreachable!("an active hold can be used"),
         Status::Confirming(_) => Code::HoldConfirming.into(),

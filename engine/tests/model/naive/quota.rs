@@ -1,8 +1,9 @@
 //! Quotas in the model: everything that a guest holds is counted again for every request.
 
-use holdfast_engine::Code;
 use holdfast_engine::command::Hold as Wish;
 use holdfast_engine::refusal::{Blocker, Cap, Layer, Reason};
+use holdfast_engine::registry::AGENT_QUOTA;
+use holdfast_engine::{Code, Principal};
 
 use super::{Hold, Model};
 use crate::world::answer::No;
@@ -15,6 +16,9 @@ impl Model {
 
     /// The cap that the request would exceed.
     pub(super) fn over_quota(&self, wish: &Wish) -> Option<No> {
+        if matches!(wish.principal, Principal::Agent(_)) {
+            return self.over_agent_quota(wish);
+        }
         let quota = self.settings.filter(|_| wish.principal.is_guest())?.quota;
         let rooms: i64 = wish.lines.iter().map(|line| i64::from(line.quantity)).sum();
         let mut all = (1, rooms, rooms * i64::from(wish.stay.nights()));
@@ -40,6 +44,19 @@ impl Model {
         blockers.sort();
         let no = No { blockers, cap: Some(Cap::CellShare), ..Code::QuotaExceeded.into() };
         (!no.blockers.is_empty()).then_some(no)
+    }
+
+    /// An agent may hold a number of room-nights in each hotel, or any number if that is 0.
+    fn over_agent_quota(&self, wish: &Wish) -> Option<No> {
+        let most = i64::from(self.setting(AGENT_QUOTA).unwrap_or(3_000));
+        let held = self.held_by(wish).filter(|hold| hold.hotel == wish.hotel.0);
+        let mut room_nights = 0;
+        for request in held.map(|hold| &hold.wish).chain([wish]) {
+            let rooms: i64 = request.lines.iter().map(|line| i64::from(line.quantity)).sum();
+            room_nights += rooms * i64::from(request.stay.nights());
+        }
+        let refusal = No { cap: Some(Cap::AgentRoomNights), ..Code::QuotaExceeded.into() };
+        (most != 0 && room_nights > most).then_some(refusal)
     }
 
     /// The nights on which the guest would exceed the share: a quarter of what would be free

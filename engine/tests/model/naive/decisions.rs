@@ -1,0 +1,78 @@
+//! Who pays, in the model: the policy's fee applies only to the guest's own wish, and staff may
+//! lower it.
+
+use holdfast_engine::booking::cause::{Cause, Decision, Initiator, Reason};
+use holdfast_engine::command::{Act, Decide};
+use holdfast_engine::money::Amount;
+use holdfast_engine::{Code, Principal};
+
+use super::catalogue::acts;
+use super::{Booking, Model};
+use crate::world::answer::Answer;
+
+impl Model {
+    pub(super) fn decide(&mut self, verb: &Decide) -> Answer {
+        let cause = &verb.cause;
+        let reason_bytes = match &cause.reason {
+            Reason::None => 0,
+            Reason::Staff(text) => text.len(),
+            Reason::Guest(sealed) => sealed.bytes.len(),
+        };
+        if !self.has_rules(2) || reason_bytes > 2_048 || cause.fee.is_some_and(|fee| fee.0 < 0) {
+            return Code::Malformed.into();
+        }
+        match &verb.act {
+            Act::Cancel(cancel) => self.cancel(cancel, Some(cause)),
+            Act::Modify(modify) => self.modify(modify, Some(cause)),
+            Act::NoShow(no_show) => self.no_show(no_show, Some(cause)),
+        }
+    }
+
+    /// The fee that is charged, which is at most `of_policy` if the guest asks, and `of_others` if
+    /// anybody else does. Notes the decision in the booking.
+    pub(super) fn decide_fee(
+        &self,
+        booking: &mut Booking,
+        principal: Principal,
+        cause: Option<&Cause>,
+        of_policy: i64,
+        of_others: i64,
+    ) -> Result<i64, Code> {
+        let Some(cause) = cause else { return Ok(of_policy) };
+        let is_guests_wish = cause.initiator == Initiator::Guest;
+        let needs_staff = !is_guests_wish || cause.fee.is_some();
+        if needs_staff && !acts(principal, self.hotels[booking.hold.hotel as usize].partner) {
+            return Err(Code::NotFound);
+        }
+        let most = if is_guests_wish { of_policy } else { of_others };
+        let fee = most.min(cause.fee.map_or(i64::MAX, |fee| fee.0));
+        if cause.expected_fee.is_some_and(|expected| expected.0 != fee) {
+            return Err(Code::PriceChanged);
+        }
+        booking.decision = Some(Decision {
+            version: booking.version + 1,
+            initiator: cause.initiator,
+            waived: Amount(of_policy - fee),
+            reason: cause.reason.clone(),
+        });
+        Ok(fee)
+    }
+
+    /// The least that cancelling costs after a change to a new total. The fee of a change is what is
+    /// retained beyond that total. The hotel's change retains no more than was retained before.
+    pub(super) fn decide_fee_floor(
+        &self,
+        booking: &mut Booking,
+        principal: Principal,
+        cause: Option<&Cause>,
+        total: i64,
+    ) -> Result<i64, Code> {
+        let cancelling = self.cancellation_fee(booking);
+        let of_policy = (cancelling - total).max(0);
+        let of_others = (booking.fee_floor - total.max(booking.hold.total)).max(0);
+        let retained = self.decide_fee(booking, principal, cause, of_policy, of_others)?;
+        let is_guests_wish = cause.is_none_or(|cause| cause.initiator == Initiator::Guest);
+        let floor = if is_guests_wish { cancelling } else { booking.fee_floor };
+        Ok(floor.min(total + retained))
+    }
+}

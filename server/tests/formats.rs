@@ -3,6 +3,7 @@
 //!
 //! `fixtures/README.md` describes the files. **Invariant**: they never change.
 
+mod coverage;
 mod recording;
 mod releases;
 
@@ -18,6 +19,14 @@ use tempfile::TempDir;
 
 /// The fixture of version 1 grows older and older, so log time must be allowed to jump ahead.
 const FLAGS: [&str; 1] = ["--accept-clock"];
+
+/// Each fixture with its checksum, oldest first.
+const FIXTURES: &[(&str, &str)] = &[
+    ("version-1", "ad04f9f874e999433a3dc0cc82739f18"),
+    ("8da6aff", "82d66b5cbb09fa4515f28b13238561d3"),
+    ("e0886f9d", "74462efc61bcadcfb95454e802d64f69"),
+    ("51ed3714", "6578b438701a1b29e8f0b0f30f2f92ae"),
+];
 
 fn fixture(name: &str) -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/fixtures").join(name)
@@ -51,11 +60,7 @@ fn files(folder: &Path) -> BTreeMap<PathBuf, Vec<u8>> {
 
 #[test]
 fn the_fixtures_never_change() {
-    for (name, expected) in [
-        ("version-1", "ad04f9f874e999433a3dc0cc82739f18"),
-        ("8da6aff", "82d66b5cbb09fa4515f28b13238561d3"),
-        ("e0886f9d", "74462efc61bcadcfb95454e802d64f69"),
-    ] {
+    for &(name, expected) in FIXTURES {
         let mut hasher = Context::new(&SHA256);
         for (path, bytes) in files(&fixture(name)) {
             hasher.update(format!("{} {}\n", path.display(), bytes.len()).as_bytes());

@@ -13,6 +13,7 @@ fn refusals(frozen: &str) -> Vec<String> {
     let tls = rcgen::generate_simple_self_signed(["a.example".to_owned()]).unwrap();
     fs::create_dir(dir.path().join("certs")).unwrap();
     fs::write(dir.path().join("certs/api.pem"), tls.cert.pem()).unwrap();
+    fs::write(dir.path().join("certs/authority.pem"), tls.cert.pem()).unwrap();
     fs::write(dir.path().join("certs/api.key"), tls.signing_key.serialize_pem()).unwrap();
     for (name, secret) in [
         ("password", "password"),

@@ -74,21 +74,54 @@ async fn a_data_directory_of_e0886f9d_opens_whole() {
 }
 
 #[tokio::test]
+async fn a_data_directory_of_51ed3714_opens_whole() {
+    opens_whole(copied("51ed3714/data").path(), &Recording::of("51ed3714")).await;
+}
+
+#[tokio::test]
 async fn a_backup_of_8da6aff_restores_whole() {
-    restores_whole("8da6aff", recording_of_8da6aff()).await;
+    restores_whole("8da6aff", recording_of_8da6aff(), 0).await;
 }
 
 #[tokio::test]
 async fn a_backup_of_e0886f9d_restores_whole() {
-    restores_whole("e0886f9d", recording_of_e0886f9d()).await;
+    restores_whole("e0886f9d", recording_of_e0886f9d(), 0).await;
 }
 
 #[tokio::test]
+async fn a_backup_of_51ed3714_restores_whole() {
+    restores_whole("51ed3714", Recording::of("51ed3714"), 30).await;
+}
+
+#[tokio::test]
+async fn the_cold_records_of_51ed3714_open_and_restore_whole() {
+    let recording = Recording::of("51ed3714/cold");
+    opens_whole(copied("51ed3714/cold/data").path(), &recording).await;
+    restores_whole("51ed3714/cold", recording, 0).await;
+}
+
+#[tokio::test]
+#[ignore = "needs PostgreSQL"]
 async fn a_mirror_of_e0886f9d_keeps_its_rows_and_catches_up() {
+    let postgres = mirror_catches_up("e0886f9d", 33, 55).await;
+    // This booking is archived. Its guest paid for one night, and left on the day of arrival.
+    let earned = "SELECT retained_nights_minor, earned_minor FROM bookings JOIN payments
+        ON booking_id = id WHERE id = 'bkg_0351exvx5nefksqhpm5z71c000'";
+    assert_eq!(postgres.psql(earned), "176550|176550");
+}
+
+#[tokio::test]
+#[ignore = "needs PostgreSQL"]
+async fn a_mirror_of_51ed3714_keeps_its_rows_and_catches_up() {
+    mirror_catches_up("51ed3714", 28, 53).await;
+}
+
+/// Checks that a node adds the log's tail and one new booking to a release's mirror.
+async fn mirror_catches_up(release: &str, bookings_before: u32, bookings_after: u32) -> Postgres {
     let postgres = Postgres::start();
     postgres.administer("CREATE ROLE holdfast_report");
     let dump = postgres.dir().join("mirror.sql");
-    fs::copy(fixture("e0886f9d/mirror.sql"), &dump).unwrap();
+    fs::copy(fixture(release).join("mirror.sql"), &dump).unwrap();
     postgres.own(&dump);
     postgres.run("psql", &["-Xq", "-vON_ERROR_STOP=1", "-Uholdfast", "-fmirror.sql"]).unwrap();
     let rows = || -> BTreeSet<String> {
@@ -97,15 +130,15 @@ async fn a_mirror_of_e0886f9d_keeps_its_rows_and_catches_up() {
         postgres.psql(keys).lines().map(str::to_owned).collect()
     };
     let old_rows = rows();
-    assert_eq!(postgres.psql("SELECT count(*) FROM bookings"), "33");
+    assert_eq!(postgres.psql("SELECT count(*) FROM bookings"), bookings_before.to_string());
 
-    let data = copied("e0886f9d/data");
+    let data = copied(&format!("{release}/data"));
     let server = start(data.path(), &postgres.section());
-    let booking = Recording::of("e0886f9d").book(&server).await;
+    let booking = Recording::of(release).book(&server).await;
     let arrived = format!("SELECT count(*) FROM bookings WHERE id = '{booking}'");
     until("the mirror catches up", async || postgres.try_psql(&arrived).as_deref() == Ok("1"))
         .await;
-    assert_eq!(postgres.psql("SELECT count(*) FROM bookings"), "55");
+    assert_eq!(postgres.psql("SELECT count(*) FROM bookings"), bookings_after.to_string());
     assert!(rows().is_superset(&old_rows), "the mirror has lost rows");
     // The release filled the mirror when it was empty. Only a migration may do so again.
     let resyncs = "SELECT details->>'action' FROM audit_log
@@ -113,20 +146,18 @@ async fn a_mirror_of_e0886f9d_keeps_its_rows_and_catches_up() {
     assert_eq!(postgres.psql(resyncs), "empty");
     let report = admin(data.path(), &["mirror", "verify"]);
     assert_eq!(report["ok"], true, "{report}");
-    // This booking is archived. Its guest paid for one night, and left on the day of arrival.
-    let earned = "SELECT retained_nights_minor, earned_minor FROM bookings JOIN payments
-        ON booking_id = id WHERE id = 'bkg_0351exvx5nefksqhpm5z71c000'";
-    assert_eq!(postgres.psql(earned), "176550|176550");
+    postgres
 }
 
-async fn restores_whole(release: &str, mut recording: Recording) {
+/// `files` counts the photos and the files of imports in the backup.
+async fn restores_whole(release: &str, mut recording: Recording, files: u64) {
     let dir = copied(release);
     let backup = dir.path().join("backup").display().to_string();
     let keys = dir.path().join("data/keys").display().to_string();
     let restored = dir.path().join("restored");
     admin(&restored, &["restore", "--from", &backup, "--at", "latest", "--keys", &keys]);
     let verified = admin(&restored, &["backup", "verify", "--from", &backup]);
-    assert!(verified["ok"] == true && verified["files"] == 0, "{verified}");
+    assert!(verified["ok"] == true && verified["files"] == files, "{verified}");
     recording.exchanges.retain(|exchange| !exchange.not_in_backup);
     opens_whole(&restored, &recording).await;
 }

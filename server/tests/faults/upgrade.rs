@@ -7,6 +7,7 @@
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
+use std::process::Command;
 use std::time::UNIX_EPOCH;
 
 use holdfast_server::client::Request;
@@ -22,6 +23,8 @@ use crate::faults::trial::{Trial, alone};
 
 /// This build's versions of the command encoding, the time zone rules and the rules of apply.
 const OLD: [&str; 3] = ["2", "2026f", "2"];
+/// The same of the last release.
+const RELEASED: [&str; 3] = ["2", "2026f", "2"];
 /// The same of the next build.
 const NEW: [&str; 3] = ["3", "2099a", "3"];
 /// How often a hold can be extended by the rules of each build.
@@ -44,7 +47,7 @@ async fn switches_to(trial: &Trial, expected: [&str; 3]) {
 
 /// Checks that every node reports these versions and applies their rules.
 async fn keeps_versions(trial: &Trial, expected: [&str; 3]) {
-    let extensions = if expected == OLD { EXTENSIONS[0] } else { EXTENSIONS[1] };
+    let extensions = if expected == NEW { EXTENSIONS[1] } else { EXTENSIONS[0] };
     for node in trial.nodes.up.keys() {
         assert_eq!(versions(trial, *node), expected, "node {node}");
         assert_eq!(extensions_of_a_hold(trial, *node).await, extensions, "at node {node}");
@@ -133,12 +136,18 @@ async fn cancellation_by_a_hotel(nodes: &Nodes) -> Request {
 async fn a_cluster_of_the_last_release_is_upgraded_node_by_node_under_load() {
     let released = std::env::var_os("HOLDFAST_RELEASED_BUILD")
         .expect("HOLDFAST_RELEASED_BUILD names the binary of the last release");
+    // Release 0.1.1 calls itself 0.1.0.
+    let version = Command::new(&released).arg("--version").output().unwrap().stdout;
+    let has_first_rules = version.starts_with(b"holdfast 0.1.");
     let _alone = alone().await;
     let mut nodes = Nodes::new(3);
     nodes.configure(PURGE_AT_ONCE);
     nodes.programs.extend((1..=3).map(|node| (node, PathBuf::from(&released))));
     nodes.has_older_build = true;
     let mut trial = Trial::begin(nodes, 3).await;
+    if !has_first_rules {
+        switches_to(&trial, RELEASED).await;
+    }
     let cancellation = cancellation_by_a_hotel(&trial.nodes).await;
     trial.open().await;
     // Each node is upgraded with the release's snapshots, and its log after them.
@@ -150,11 +159,13 @@ async fn a_cluster_of_the_last_release_is_upgraded_node_by_node_under_load() {
         // While the cluster is mixed, each build follows the other: node 3 is upgraded last.
         lead(&trial, node).await;
         lead(&trial, 3).await;
-        if node < 3 {
+        if node < 3 && has_first_rules {
             // The release would charge the guest the fee.
             let partner = trial.nodes.client_as(node, "partner", INN);
             let reply = partner.send(&cancellation).await.unwrap();
             assert_eq!((reply.status, reply.code().as_str()), (503, "engine.upgrading"));
+        } else if node < 3 {
+            keeps_versions(&trial, RELEASED).await;
         }
     }
     switches_to(&trial, OLD).await;

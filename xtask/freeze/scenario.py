@@ -8,8 +8,8 @@ from contextlib import ExitStack
 from datetime import timedelta
 
 import hotels
-import people
 import sales
+import users
 from hotels import NOW, Hotel, night
 from neighbours import MailServer, Postgres, WebhookReceiver, serve, serve_stripe
 from node import Node, until
@@ -88,7 +88,7 @@ def play_round(recording: Recording, tag: str, receiver: str) -> None:
     admin.put("/v1/admin/taxes/TH-83", {"from": night(21 + number), "fee_bp": 100 + number, "vat_bp": 700})
     admin.put("/v1/admin/fx", {"base": "THB", "date": night(0), "source": f"Bank {tag}",
                                "rates": [{"currency": "USD", "rate": "0.03"}]})
-    owner = people.organisation(recording, f"owner-{tag}")
+    owner = users.organisation(recording, f"owner-{tag}")
     hotel = Hotel(owner, f"Seaside {tag}", hotels.HOTEL_DETAILS | {"stars": 5}).open()
     webhooks = [owner.create("/v1/webhooks", {"url": f"http://{receiver}/{path}", "types": ["block.*"]})
                 for path in ["working", "failing"]]
@@ -97,8 +97,8 @@ def play_round(recording: Recording, tag: str, receiver: str) -> None:
         prepare(hotel)
     for sell in [sales.holds, sales.waitlist, sales.blocks_and_promotions, sales.bookings, sales.payments]:
         sell(hotel, recording.caller(f"{sell.__name__}-{tag}", role="guest"))
-    people.team(hotel, tag)
-    people.customers(hotel, tag)
+    users.team(hotel, tag)
+    users.customers(hotel, tag)
     hotels.moderation(owner, recording.caller(f"suspended-{tag}", role="partner"))
     owner.post(f"{webhooks[0]}/rotate-secret")
     owner.patch(webhooks[1], {"status": "disabled"})

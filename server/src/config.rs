@@ -306,9 +306,19 @@ impl Config {
         let mut mail = self.mail.clone()?;
         // A link is of use only to somebody who can sign in on the pages.
         if self.oidc.as_ref().is_none_or(|oidc| oidc.client.is_some()) {
-            mail.site = self.pages.as_ref().and_then(|pages| pages.url.clone());
+            let own = mail.is_demo.then(|| self.demo_url());
+            mail.site = self.pages.as_ref().and_then(|pages| pages.url.clone().or(own));
         }
         Some(mail)
+    }
+
+    /// Where a browser on this machine finds the demo, which has no TLS.
+    pub fn demo_url(&self) -> String {
+        if self.http.ip().is_unspecified() {
+            format!("http://localhost:{}", self.http.port())
+        } else {
+            format!("http://{}", self.http)
+        }
     }
 
     /// Checks each section, and fills in the defaults.

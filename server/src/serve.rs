@@ -152,7 +152,7 @@ pub async fn start(config: Config, on_progress: Option<OnProgress>) -> Result<Se
     Box::pin(start_parts(config, on_progress)).await
 }
 
-async fn start_parts(config: Config, on_progress: Option<OnProgress>) -> Result<Server, Error> {
+async fn start_parts(mut config: Config, on_progress: Option<OnProgress>) -> Result<Server, Error> {
     tokio::task::spawn_blocking(holdfast_api::prepare);
     recorder::metrics();
     let mut data_dir = DataDir::open_in(&config.data_dir, config.cluster.as_ref())?;
@@ -205,6 +205,8 @@ async fn start_parts(config: Config, on_progress: Option<OnProgress>) -> Result<
         0 => (Ok(http), opening.await),
         _ => http.closed_during(opening).await,
     };
+    // With the port that the system has chosen.
+    config.http = addresses.http;
     let node = node.map_err(Error::of_open).inspect_err(|_| data_dir.withdraw())?;
     let ready = async {
         data_dir.log_is_made(node.status().node)?;

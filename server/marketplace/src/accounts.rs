@@ -81,10 +81,11 @@ impl Identity {
         }
     }
 
-    /// With `queues`, mails go to the queue that the leader sends, instead of staying as files.
+    /// With `[mail]`, mails go to the queue that the leader sends, instead of staying as files.
     #[must_use]
-    pub fn queueing_mails(mut self, queues: bool) -> Self {
-        self.outbox.queue = queues.then(|| self.app.clone());
+    pub fn with_mail(mut self, settings: Option<&crate::mail::Settings>) -> Self {
+        self.outbox.queue = settings.filter(|mail| !mail.is_demo).map(|_| self.app.clone());
+        self.outbox.site = settings.and_then(|mail| mail.site.clone());
         self
     }
 

@@ -56,7 +56,7 @@ pub struct Mailer {
 }
 
 impl Mailer {
-    /// With [`Settings::queues_account_mails`], `identity` must be [`Identity::queueing_mails`].
+    /// `identity` must have the same settings, through [`Identity::with_mail`].
     pub fn new(
         app: App,
         identity: Arc<Identity>,

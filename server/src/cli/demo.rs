@@ -4,6 +4,7 @@
 //! start on the same directory keeps the loaded data.
 
 mod accounts;
+mod api_examples;
 pub mod background;
 mod greeting;
 mod illustrations;
@@ -37,7 +38,7 @@ const OWNER: &str = "Andaman Pearl Hospitality";
 const APPLICANT: &str = "Sino House Company";
 /// Guests who make the showcase's bookings side by side.
 const VISITORS: usize = 16;
-/// Lifetime of the printed admin token in hours; short, because an admin may do anything.
+/// Lifetime of the examples' admin token in hours; short, because an admin may do anything.
 const ADMIN_TOKEN_HOURS: u64 = 1;
 const TOKEN_HOURS: u64 = 12;
 /// Lifetime of the tokens that load the data; they are never printed.

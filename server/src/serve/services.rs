@@ -108,11 +108,9 @@ fn marketplace(
     let cluster_id = keys.identity().cluster_id.as_str();
     let secrets = keys.secrets();
     let keys = Keys::new(cluster_id, &secrets.signing_seed);
-    let queues_mails = config.mail.as_ref().is_some_and(|mail| mail.queues_account_mails);
-    let accounts =
-        Arc::new(Identity::new(app.clone(), keys, data_dir).queueing_mails(queues_mails));
-    let mailer =
-        Arc::new(Mailer::new(app.clone(), accounts.clone(), config.mail_with_links(), data_dir));
+    let mail = config.mail_with_links();
+    let accounts = Arc::new(Identity::new(app.clone(), keys, data_dir).with_mail(mail.as_ref()));
+    let mailer = Arc::new(Mailer::new(app.clone(), accounts.clone(), mail, data_dir));
     let webhooks = Webhooks::new(app.clone(), accounts.clone(), config.webhooks_allow_private);
     // By cluster, so that one restored from a backup never deletes the files of the original.
     let store = resources.media.as_ref().map(|store| store.within("imports").within(cluster_id));

@@ -8,6 +8,9 @@ use holdfast_api_types::message;
 use holdfast_engine::codec::{Decode, Encode};
 use jiff::Timestamp;
 
+use crate::mail::page::page_for_token;
+use crate::mail::words::Words;
+
 /// A mail with a token, or with the id of what it is about.
 pub struct Mail<'a> {
     /// A UUIDv7: it begins with the time.
@@ -66,19 +69,23 @@ impl Mail<'_> {
         }
     }
 
-    pub fn message(&self) -> String {
+    /// With a link to the pages, if `site` says where they are.
+    pub fn message(&self, site: Option<&str>) -> String {
         let id = self.id;
         let Written { to, subject, text, token, closing, .. } = self.written();
         let to = with_ascii_domain(&to);
         let language = self.language.tag();
         let date = Timestamp::from_millisecond(written_ms(id).cast_signed()).unwrap_or_default();
         let date = date.strftime("%a, %d %b %Y %H:%M:%S +0000");
+        let link = site.zip(page_for_token(Words(self.language), &token));
+        let link = link.map(|(site, (label, path))| format!("{label}: {site}{path}\n\n"));
+        let link = link.unwrap_or_default();
         let message = format!(
             "From: Holdfast <no-reply@localhost>\nTo: {to}\nSubject: {subject}\nDate: {date}\n\
              Message-ID: <{id:032x}@localhost>\nMIME-Version: 1.0\n\
              Content-Type: text/plain; charset=utf-8\nContent-Transfer-Encoding: 8bit\n\
              Content-Language: {language}\nAuto-Submitted: auto-generated\n\n\
-             {text}\n\n{token}\n\n{closing}\n"
+             {text}\n\n{token}\n\n{link}{closing}\n"
         );
         message.replace('\n', "\r\n")
     }
@@ -123,6 +130,6 @@ mod tests {
     fn the_file_of_a_mail_names_its_language() {
         let to = "ann@example.com";
         let mail = Mail { id: 1, to, language: Language::Th, kind: Kind::Reset, token: "hfp_1" };
-        assert!(mail.message().contains("\r\nContent-Language: th\r\n"));
+        assert!(mail.message(None).contains("\r\nContent-Language: th\r\n"));
     }
 }

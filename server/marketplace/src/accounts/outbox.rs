@@ -17,11 +17,13 @@ pub struct Outbox {
     directory: PathBuf,
     /// Whose queue takes the mails; `None` if they are files.
     pub queue: Option<App>,
+    /// The scheme and host to which the files link.
+    pub site: Option<String>,
 }
 
 impl Outbox {
     pub const fn new(directory: PathBuf) -> Self {
-        Self { directory, queue: None }
+        Self { directory, queue: None, site: None }
     }
 
     pub async fn put(&self, mail: &Mail<'_>) {
@@ -29,7 +31,7 @@ impl Outbox {
             return Box::pin(queue_account_mail(app, mail.id, Some(mail.written()))).await;
         }
         let path = self.directory.join(format!("{:032x}.eml", mail.id));
-        let message = mail.message();
+        let message = mail.message(self.site.as_deref());
         self.report(aside(move || replace(&path, message.as_bytes())).await);
     }
 

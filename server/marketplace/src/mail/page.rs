@@ -9,14 +9,14 @@ use askama::Template;
 use holdfast_api_types::email::with_ascii_domain;
 use holdfast_engine::civil::LogTimeMs;
 use lettre::address::Envelope;
-use lettre::message::header::{ContentType, HeaderName, HeaderValue};
-use lettre::message::{Attachment, Mailbox, MultiPart};
+use lettre::message::header::{ContentTransferEncoding, ContentType, HeaderName, HeaderValue};
+use lettre::message::{Attachment, Body, MultiPart};
 use lettre::{Address, Message};
 
-use super::Mailer;
 use super::calendar::Calendar;
 use super::letter::{Content, Fault};
 use super::words::Words;
+use super::{Mailer, Settings};
 use crate::accounts::{Purpose, Written};
 use crate::saved_searches::price_fall::about_price_fall;
 use crate::saved_searches::unsubscribe_token;
@@ -97,6 +97,18 @@ impl Mailer {
     }
 }
 
+/// The label and the path of the page that takes a mailed token.
+pub fn page_for_token(words: Words, token: &str) -> Option<(&'static str, String)> {
+    let (label, path) = match Purpose::of(token)? {
+        Purpose::Verification => (words.t("Verify the address"), "/verify"),
+        Purpose::Reset => (words.t("Set a new password"), "/password/reset"),
+        Purpose::Invitation => (words.t("Accept"), "/invitations/accept"),
+        Purpose::Booking => (words.t("See the booking"), "/bookings/open"),
+        Purpose::Refresh | Purpose::Cookie | Purpose::ApiKey | Purpose::Visitor => return None,
+    };
+    Some((label, format!("{path}?token={token}")))
+}
+
 impl Page {
     /// The link for a mail with this content, to the pages at `site`.
     pub fn link(&self, site: &str, content: &Content, sealer: &Sealer) -> Option<Link> {
@@ -120,18 +132,7 @@ impl Page {
             Content::PriceFall { .. } => {
                 (words.t("Your saved searches"), "/saved-searches".to_owned())
             }
-            Content::Account(_) => {
-                let (label, path) = match Purpose::of(&self.code)? {
-                    Purpose::Verification => (words.t("Verify the address"), "/verify"),
-                    Purpose::Reset => (words.t("Set a new password"), "/password/reset"),
-                    Purpose::Invitation => (words.t("Accept"), "/invitations/accept"),
-                    Purpose::Booking => (words.t("See the booking"), "/bookings/open"),
-                    Purpose::Refresh | Purpose::Cookie | Purpose::ApiKey | Purpose::Visitor => {
-                        return None;
-                    }
-                };
-                (label, format!("{path}?token={}", self.code))
-            }
+            Content::Account(_) => page_for_token(words, &self.code)?,
         };
         Some(Link {
             label,
@@ -149,11 +150,12 @@ impl Page {
     /// SES replaces it.
     pub fn message(
         &self,
-        from: &Mailbox,
+        settings: &Settings,
         id: u128,
         at: LogTimeMs,
         link: Option<&Link>,
     ) -> Result<Message, Fault> {
+        let from = &settings.from;
         let to: Address = with_ascii_domain(&self.to).parse().or(Err(Fault::Address))?;
         let envelope = Envelope::new(Some(from.email.clone()), vec![to.clone()]);
         let header = |name, value: &str| {
@@ -178,6 +180,13 @@ impl Page {
         }
         let text = Text { page: self, link }.render().or(Err(Fault::Unreadable))?;
         let html = Html { page: self, link }.render().or(Err(Fault::Unreadable))?;
+        let text = if settings.is_demo {
+            // Any other encoding would break a link for somebody who reads the file in an editor.
+            let lines = String::from_iter(text.lines().flat_map(|line| [line, "\r\n"]));
+            Body::dangerous_pre_encoded(lines.into_bytes(), ContentTransferEncoding::EightBit)
+        } else {
+            Body::new(text)
+        };
         let mut body = MultiPart::alternative_plain_html(text, html);
         if let Some(Calendar { method, text }) = &self.calendar {
             let kind =
@@ -209,10 +218,10 @@ mod tests {
             closing: String::new(),
             calendar: None,
         };
-        let from: Mailbox = "desk@example.com".parse().unwrap();
+        let settings = Settings::for_demo().unwrap().unwrap();
         let headers = |site: &str, content: &Content| {
             let link = page.link(site, content, &Sealer::new(&[1; 32]));
-            let message = page.message(&from, 1, LogTimeMs(0), link.as_ref()).unwrap();
+            let message = page.message(&settings, 1, LogTimeMs(0), link.as_ref()).unwrap();
             ["List-Unsubscribe", "List-Unsubscribe-Post"]
                 .map(|name| message.headers().get_raw(name).is_some())
         };

@@ -127,7 +127,7 @@ impl Mailer {
                     .site
                     .as_ref()
                     .and_then(|site| page.link(site, &letter.content, self.app.sealer()));
-                page.message(&settings.from, *id, letter.queued_ms, link.as_ref()).map(Some)
+                page.message(settings, *id, letter.queued_ms, link.as_ref()).map(Some)
             });
             let fate = match message {
                 Ok(Some(message)) => self.send(settings, *id, &message, session).await,

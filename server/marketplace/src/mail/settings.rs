@@ -20,16 +20,17 @@ pub struct Settings {
     pub(super) dir: PathBuf,
     /// The scheme and host of the pages, to which mails link; `None` for no links.
     pub site: Option<String>,
-    /// `false`: mails about accounts are written at once as plain files, as without `[mail]`.
-    pub queues_account_mails: bool,
+    /// Mails are files for a person to read, and link to this node. Those about accounts are
+    /// written at once, as without `[mail]`.
+    pub is_demo: bool,
 }
 
 impl Settings {
-    /// Adds the mails about bookings to the files in the outbox, and changes nothing else.
+    /// Adds the mails about bookings to the files in the outbox.
     pub fn for_demo() -> Result<Option<Self>, Error> {
         let from = Some("Holdfast demo <no-reply@demo.example>".to_owned());
         let settings = File { from, ..File::default() }.check()?;
-        Ok(settings.map(|settings| Self { queues_account_mails: false, ..settings }))
+        Ok(settings.map(|settings| Self { is_demo: true, ..settings }))
     }
 
     pub fn uses_ses(&self) -> bool {
@@ -108,7 +109,7 @@ impl File {
             transport,
             dir: self.dir.unwrap_or_else(|| "outbox".into()),
             site: None,
-            queues_account_mails: true,
+            is_demo: false,
         }))
     }
 }

@@ -119,7 +119,7 @@ pub struct DataDir {
     root: PathBuf,
     identity: Identity,
     secrets: Secrets,
-    _lock: File,
+    _lock: Lock,
 }
 
 const LOCK: &str = "lock";
@@ -252,7 +252,7 @@ pub fn peek_operator(root: &Path) -> Result<(Addresses, Zeroizing<String>), Erro
 #[derive(Debug)]
 pub struct Held {
     root: PathBuf,
-    _lock: File,
+    _lock: Lock,
 }
 
 impl Held {
@@ -296,7 +296,17 @@ fn read_json<T: DeserializeOwned>(path: &Path) -> Result<Option<T>, Error> {
     }
 }
 
-fn lock(root: &Path) -> Result<File, Error> {
+#[derive(Debug)]
+struct Lock(File);
+
+impl Drop for Lock {
+    fn drop(&mut self) {
+        // Closing is not enough: a child process that is just being started has the file open too.
+        let _ = self.0.unlock();
+    }
+}
+
+fn lock(root: &Path) -> Result<Lock, Error> {
     let path = root.join(LOCK);
     let file = OpenOptions::new()
         .create(true)
@@ -305,7 +315,7 @@ fn lock(root: &Path) -> Result<File, Error> {
         .open(&path)
         .map_err(io_error("cannot open", &path))?;
     match file.try_lock() {
-        Ok(()) => Ok(file),
+        Ok(()) => Ok(Lock(file)),
         Err(TryLockError::WouldBlock) => Err(Error::Locked { path: root.to_owned() }),
         Err(TryLockError::Error(source)) => Err(io_error("cannot lock", &path)(source)),
     }
@@ -471,6 +481,16 @@ mod tests {
         drop(first);
         fs::remove_file(dir.path().join(DEPLOYMENT)).unwrap();
         assert!(matches!(DataDir::open(dir.path()), Err(Error::Lost { .. })));
+    }
+
+    #[test]
+    fn the_lock_ends_although_a_child_process_has_inherited_its_file() {
+        let dir = tempfile::tempdir().unwrap();
+        let first = lock(dir.path()).unwrap();
+        let _inherited = first.0.try_clone().unwrap();
+        assert!(lock(dir.path()).is_err());
+        drop(first);
+        assert!(lock(dir.path()).is_ok());
     }
 
     #[test]

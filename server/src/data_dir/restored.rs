@@ -4,7 +4,7 @@
 //! **Invariant:** a directory that has data is never touched, and one with its final name can be
 //! started.
 
-use std::fs::{self, File};
+use std::fs;
 use std::path::{Path, PathBuf};
 
 use holdfast_marketplace::erasure::{List, PENDING_FILE};
@@ -13,7 +13,7 @@ use holdfast_snapshot::MACHINE;
 use zeroize::Zeroizing;
 
 use super::{
-    DEPLOYMENT, Error, FORMAT, IDENTITY, Identity, LOCK, LOG, SIGNING, SharedKeys, alone,
+    DEPLOYMENT, Error, FORMAT, IDENTITY, Identity, LOCK, LOG, Lock, SIGNING, SharedKeys, alone,
     create_private, hex_id, io_error, lock, read_json, read_key, replace, write_identity,
     write_key,
 };
@@ -31,9 +31,9 @@ pub struct Restored {
     disk: u128,
     finished: bool,
     /// Keeps nodes out of a directory of that name that was never used.
-    unused: Option<File>,
+    unused: Option<Lock>,
     /// Tells this directory from one that a killed restore has left.
-    _lock: File,
+    _lock: Lock,
 }
 
 /// The identity of a restored node.
@@ -162,7 +162,7 @@ fn unused_identity(root: &Path) -> Option<Identity> {
     is_unused.then_some(identity)
 }
 
-fn lock_unused(root: &Path) -> Result<File, Error> {
+fn lock_unused(root: &Path) -> Result<Lock, Error> {
     let not_empty = || Error::NotEmpty { path: root.to_owned() };
     // Before the lock, which creates a file, and after it, when no node can change the directory.
     unused_identity(root).ok_or_else(not_empty)?;

@@ -142,7 +142,8 @@ impl Recovered {
                     %why,
                     through,
                     "the archive of old bookings is damaged or incomplete: rebuilding it from the \
-                     snapshot. Guests are not affected. Check the disk if this happens again"
+                     snapshot. Guests are not affected. This is normal at the first start after a \
+                     restore; otherwise, check the disk if it happens again"
                 );
                 self.archive.restore(path, *through)?;
                 check()

@@ -229,7 +229,7 @@ impl Traffic {
             25..28 => self.waiting(dice, reader, now),
             28..40 => return Step::Pass(self.pause(dice, reader, now)),
             40 if dice.one_in(4) => return Step::Rewind(dice.of(&[1, MINUTE, DAY])),
-            40..46 => self.extend(dice, reader),
+            40..46 => self.extend(dice, reader, now),
             46..51 => self.release(dice, reader),
             51..58 => self.begin(dice, reader),
             58..61 => self.decline(dice, reader),
@@ -462,7 +462,16 @@ impl Traffic {
         hold.filter(|_| !dice.one_in(40)).unwrap_or(HoldId(u128::MAX))
     }
 
-    fn extend(&self, dice: &mut Dice, reader: &Reader) -> Verb {
+    fn extend(&self, dice: &mut Dice, reader: &Reader, now: LogTimeMs) -> Verb {
+        // Few holds live through three random extensions, so some get one second again and again.
+        let newest = self.holds.iter().rev().take(12).filter_map(|&id| reader.hold(id));
+        let active = newest.filter(|hold| hold.status_at(now) == Status::Active);
+        if let Some(hold) = active.max_by_key(|hold| hold.extensions)
+            && dice.one_in(2)
+        {
+            let ttl_s = u32::try_from((hold.expires_ms.0 - now.0) / 1_000 + 1).unwrap().min(900);
+            return Verb::Extend(Extend { hold: hold.terms.id, principal: ADMIN, ttl_s });
+        }
         let ttl_s =
             if dice.one_in(20) { dice.of(&[0, 901]) } else { dice.of(&[900, 900, 600, 300, 1]) };
         let hold = self.some_hold(dice, reader);

@@ -38,6 +38,14 @@ impl Traffic {
         if wish.principal.is_guest() && dice.one_in(2) {
             wish.principal = Principal::Guest(3);
         }
+        let mut newest = self.holds.iter().rev().take(40).filter_map(|&id| reader.hold(id));
+        if dice.one_in(4)
+            && let Some(hold) = newest.find(|hold| hold.terms.client_reference().is_some())
+        {
+            wish.principal = hold.terms.principal;
+            wish.sale = None;
+            wish.client_reference = hold.terms.client_reference().map(str::to_owned);
+        }
         if !dice.one_in(4) {
             one_more_than_there_is(reader, &mut wish);
         }

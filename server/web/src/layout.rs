@@ -5,6 +5,7 @@ use std::fmt::Display;
 use askama::filters::Safe;
 use holdfast_api_types::principal::{Credential, Role};
 use holdfast_engine::catalogue::Hotel;
+use holdfast_engine::ids::BookingId;
 
 use crate::assets;
 use crate::context::{Failure, OWN};
@@ -64,6 +65,19 @@ impl ErrorPage<'_> {
     fn title(&self) -> &str {
         if self.problem.code == OWN { self.ctx.t("That did not work") } else { &self.problem.title }
     }
+
+    /// The link in a confirmation may be opened where another account is signed in.
+    fn lookup(&self) -> Option<String> {
+        let is_hidden = matches!(self.problem.status.as_u16(), 403 | 404);
+        lookup_for(self.ctx.path()).filter(|_| is_hidden && self.ctx.can(Operation::LookUpBooking))
+    }
+}
+
+/// The address of the form that mails a link to the booking at `path`.
+pub(crate) fn lookup_for(path: &str) -> Option<String> {
+    let id = path.strip_prefix("/bookings")?.split(['/', '?']).nth(1);
+    let reference = id.and_then(|id| id.parse().ok()).map(BookingId::reference);
+    Some(format!("/bookings/find?reference={}", reference.unwrap_or_default()))
 }
 
 impl PageContext {

@@ -5,13 +5,13 @@ mod issuer;
 use holdfast_api_types::account::{Password, RegisterBody, check_email};
 use holdfast_api_types::check::Check;
 use holdfast_api_types::principal::Role;
-use holdfast_engine::ids::BookingId;
 use holdfast_http::pages::ClientNetwork;
 use holdfast_marketplace::accounts::oidc::sign_in::CALLBACK_PATH;
 use holdfast_marketplace::accounts::sessions::SignedIn;
 use http::HeaderMap;
 
 use crate::context::{encoded, local_path};
+use crate::layout::lookup_for;
 use crate::prelude::*;
 
 #[derive(Template)]
@@ -49,9 +49,7 @@ impl Page<'_> {
 
     /// Where somebody without an account gets to the booking that they have asked for.
     fn lookup(&self) -> Option<String> {
-        let id = self.next.strip_prefix("/bookings")?.split(['/', '?']).nth(1);
-        let reference = id.and_then(|id| id.parse().ok()).map(BookingId::reference);
-        Some(format!("/bookings/find?reference={}", reference.unwrap_or_default()))
+        lookup_for(&self.next)
     }
 
     /// The other of the two pages.

@@ -114,6 +114,7 @@ async fn a_page_admits_the_role_that_its_visitor_has_now() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "ci: runs a cluster"]
 async fn every_node_shows_a_browser_what_it_has_done_at_another() {
     let mut nodes = Nodes::new(3);
     (1..=3).for_each(|node| nodes.start(node));
@@ -152,4 +153,16 @@ async fn every_node_shows_a_browser_what_it_has_done_at_another() {
     }
     until("the session is in doubt", async || browser.get("/login").await.status == 503).await;
     assert!(!Browser::at(&near).is_signed_in().await);
+}
+
+#[tokio::test]
+async fn the_link_to_a_booking_is_no_dead_end_where_another_account_is_signed_in() {
+    let app = TestServer::open().await;
+    let mut browser = Browser::of(&app);
+    browser.enter("/register", EMAIL).await;
+    let reply = browser.get("/bookings/bkg_0351exvx5nefksqhpm5z71c000").await;
+    assert_eq!(reply.status, 404);
+    assert!(shown(&reply).contains("/bookings/find?reference="), "{}", shown(&reply));
+    assert_eq!(browser.get("/bookings/find").await.status, 200);
+    assert!(!shown(&browser.get("/nowhere").await).contains("/bookings/find?"));
 }

@@ -50,7 +50,7 @@ const HORIZON_SPARE: u16 = 2;
 pub struct Args {
     #[command(flatten)]
     flags: Flags,
-    /// Number of hotels, 10 to 200000
+    /// Number of hotels beside the resort, 10 to 200000
     #[arg(long, value_name = "N", default_value_t = HOTELS_DEFAULT as u64, value_parser = hotels())]
     hotels: u64,
     /// The same seed creates the same data

@@ -19,7 +19,8 @@ use crate::serve::Server;
 /// Days from today to the check-in of the examples.
 const DAYS_AHEAD: i32 = 14;
 const NIGHTS: i32 = 2;
-const SOLD_OUT: &str = "# No rooms are available two weeks from now; search for other dates.\n";
+const SOLD_OUT: &str =
+    "echo 'No rooms are available two weeks from now; search for other dates.' >&2; false\n";
 
 /// Writes the script into the data directory, where only its owner can read it.
 pub async fn write(server: &Server) -> anyhow::Result<PathBuf> {
@@ -30,6 +31,7 @@ pub async fn write(server: &Server) -> anyhow::Result<PathBuf> {
         "# Run this file with sh, or paste its commands. Each start of the demo replaces it.\n\
          # The tokens are valid for {TOKEN_HOURS} hours, and that of the admin for \
          {ADMIN_TOKEN_HOURS}. For others, see: holdfast token --help\n\
+         # They have no accounts. POST /v1/auth/token gives those of the demo's three accounts.\n\
          GUEST={guest}\nPARTNER={partner}\nADMIN={admin}\n\n{commands}"
     );
     let path = server.config().data_dir.join("try-the-api.sh");

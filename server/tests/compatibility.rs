@@ -54,8 +54,6 @@ fn complaints(mut breaks: Vec<String>, exceptions: &[&Exception]) -> Vec<String>
 
 /// Fails if this build's list lacks a line of a release's, or has a new requirement.
 fn assert_list_is_kept(file: &str, current: &BTreeSet<String>) {
-    let lines: String = current.iter().map(|line| format!("{line}\n")).collect();
-    save_for_next_release(file, &lines);
     assert_no_breaks(file, |frozen| list_breaks(frozen, current));
 }
 
@@ -77,13 +75,6 @@ fn list_breaks(frozen: &str, current: &BTreeSet<String>) -> Vec<String> {
         }
     }
     breaks
-}
-
-/// Writes this build's copy of a file to `target/tmp/released/`.
-fn save_for_next_release(file: &str, text: &str) {
-    let dir = Path::new(env!("CARGO_TARGET_TMPDIR")).join("released");
-    fs::create_dir_all(&dir).unwrap();
-    fs::write(dir.join(file), text).unwrap();
 }
 
 #[test]

@@ -136,6 +136,8 @@ fn faults(operation: &'static Value, seen: &Seen<'_>) -> Vec<String> {
     if declared.is_null() {
         return vec![format!("status {} is not declared", seen.status)];
     }
+    let shared = declared["$ref"].as_str().map(|target| DOCUMENT.pointer(&target[1..]).unwrap());
+    let declared = shared.unwrap_or(declared);
     let mut faults = header_faults(declared, seen);
     if seen.status == 201 && seen.header("preference-applied").is_some() {
         let mut schema = declared["x-minimal"].clone();

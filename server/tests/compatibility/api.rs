@@ -8,12 +8,11 @@ use std::collections::BTreeMap;
 use serde_json::{Value, json};
 
 use self::schemas::{Direction, Schemas, entries, items, resolve};
-use super::{assert_no_breaks, save_for_next_release};
+use super::assert_no_breaks;
 
 #[test]
 fn every_released_operation_accepts_and_returns_what_it_did() {
     let current = holdfast_api::document();
-    save_for_next_release("openapi.json", &current.to_string());
     assert_no_breaks("openapi.json", |frozen| {
         document_breaks(&serde_json::from_str(frozen).unwrap(), &current)
     });
@@ -70,7 +69,8 @@ fn request_breaks(schemas: &mut Schemas<'_>, old: &Value, new: &Value) -> Vec<St
 fn reply_breaks(schemas: &mut Schemas<'_>, old: &Value, new: &Value) -> Vec<String> {
     let mut breaks = Vec::new();
     for (status, before) in entries(&old["responses"]) {
-        let after = &new["responses"][status];
+        let before = resolve(schemas.old_document, before);
+        let after = resolve(schemas.new_document, &new["responses"][status]);
         if after.is_null() {
             breaks.push(format!("reply {status} is gone"));
             continue;

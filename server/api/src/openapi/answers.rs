@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use holdfast_api_hot::ari::NDJSON;
 use holdfast_api_types::problem::codes::Known;
 use holdfast_marketplace::permissions::Operation;
-use http::Method;
+use http::{Method, StatusCode};
 use serde_json::{Map, Value, json};
 
 use super::headers::{self, Facts};
@@ -38,10 +38,20 @@ const SPOKEN: &[Operation] = &[
 /// Declares the replies of every operation.
 pub fn declare(document: &mut Value) {
     let schemas = schemas_of(document).cloned().unwrap_or_default();
-    each_operation(document, |operation, described| declare_one(operation, described, &schemas));
+    let mut errors = Map::new();
+    each_operation(document, |operation, described| {
+        declare_one(operation, described, &schemas, &mut errors);
+    });
+    document["components"]["responses"] = errors.into();
 }
 
-fn declare_one(operation: Operation, described: &mut Value, schemas: &Map<String, Value>) {
+/// Its error replies go to `errors`, where operations share them.
+fn declare_one(
+    operation: Operation,
+    described: &mut Value,
+    schemas: &Map<String, Value>,
+    errors: &mut Map<String, Value>,
+) {
     let facts = facts_of(operation, described, schemas);
     let codes = refusals::codes_of(operation, described);
     let replies = described["responses"].as_object_mut().unwrap();
@@ -63,8 +73,19 @@ fn declare_one(operation: Operation, described: &mut Value, schemas: &Map<String
         replies.insert("304".to_owned(), json!({"description": text, "headers": headers}));
     }
     for (status, known) in by_status(&codes) {
-        replies.insert(status.to_string(), refusal(status, &known, &facts));
+        let reply = refusal(status, &known, &facts);
+        let name = error_name(status, &reply);
+        let reference = json!({"$ref": format!("#/components/responses/{name}")});
+        replies.insert(status.to_string(), reference);
+        assert_eq!(errors.entry(name).or_insert_with(|| reply.clone()), &reply);
     }
+}
+
+/// Such as `Conflict_3fa2c1`. With a running number, a new reply would rename others.
+fn error_name(status: u16, reply: &Value) -> String {
+    let reason = StatusCode::from_u16(status).unwrap().canonical_reason().unwrap();
+    let digest = blake3::hash(format!("{}{}", reply["x-codes"], reply["headers"]).as_bytes());
+    format!("{}_{}", reason.replace(' ', ""), &digest.to_hex()[..6])
 }
 
 /// The schema of a reply to `Prefer: return=minimal`. It stands beside that of the full reply,

@@ -95,7 +95,7 @@ fn every_operation_parameter_reply_and_property_is_described() {
             }
         }
         for (status, reply) in operation["responses"].as_object().unwrap() {
-            if !has_text(reply) {
+            if !has_text(resolved(&document, reply)) {
                 without.push(format!("{place} -> {status}"));
             }
         }

@@ -18,7 +18,7 @@ COPY . .
 # What `holdfast --version` names; the context has no history.
 ARG HOLDFAST_COMMIT
 RUN --mount=type=cache,target=/source/target \
-    PATH="/source/xtask/cxx:$PATH" cargo build --release --locked -p holdfast-server --bin holdfast \
+    cargo build --release --locked -p holdfast-server --bin holdfast \
     && cp target/release/holdfast /holdfast
 
 FROM scratch AS prebuilt

@@ -52,8 +52,7 @@ impl Node {
     }
 
     fn terminate(mut self) -> Option<i32> {
-        let killed = Command::new("kill").args(["-TERM", &self.0.id().to_string()]).status();
-        assert!(killed.unwrap().success());
+        holdfast_testkit::server::signal(&self.0, "TERM");
         self.0.wait().unwrap().code()
     }
 }
@@ -112,6 +111,7 @@ fn tokens_and_status_work_beside_a_running_node_which_stops_in_order() {
 }
 
 #[test]
+#[ignore = "ci: takes long"]
 fn a_node_asked_to_stop_while_it_starts_stops_in_order_and_starts_again() {
     let dir = tempfile::tempdir().unwrap();
     // The signal arrives at a different moment each time, also while the log is being opened.

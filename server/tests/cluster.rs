@@ -155,6 +155,7 @@ fn leader_but(nodes: &Nodes, leader: u64) -> u64 {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "ci: runs a cluster"]
 async fn a_new_node_takes_a_voters_place_and_strangers_are_refused() {
     let mut nodes = three().await;
     let partner = nodes.client(1, "partner");

@@ -1,6 +1,6 @@
 //! The files of `deploy/` with the real programs that read them, and what a node does for them.
 //!
-//! `./dev test` puts nginx, HAProxy and Prometheus on the `PATH`.
+//! `./dev ci` puts nginx, HAProxy and Prometheus on the `PATH`.
 
 mod guests;
 mod install;
@@ -70,7 +70,7 @@ struct Running(Child);
 impl Running {
     fn start(command: &mut Command) -> Self {
         let child = command.spawn();
-        Self(child.unwrap_or_else(|error| panic!("{command:?}: {error}; `./dev test` provides it")))
+        Self(child.unwrap_or_else(|error| panic!("{command:?}: {error}; `./dev ci` provides it")))
     }
 }
 

@@ -1,6 +1,7 @@
 //! The server's tests, in one binary so that they are compiled and linked once.
 //!
-//! Run them with nextest, which gives each test a process: some of them read the metrics of theirs.
+//! Under `cargo test` they share one process, and so its metrics. Those that need another program or a
+//! process of their own are ignored, and `./dev ci` runs them: docs/internals/testing.md.
 
 mod api;
 mod backup;

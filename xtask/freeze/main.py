@@ -77,9 +77,8 @@ def main(revision: str, binary: str) -> None:
     commit = run("git", "rev-parse", "--verify", f"{revision}^{{commit}}").strip()
     fixtures = Path("server/tests/fixtures")
     released = Path("server/tests/released")
-    # The list of the Rust client's items is not made here, and may come first.
     for file in [*fixtures.glob("*/*"), *released.glob("*/*")]:
-        if commit.startswith(file.parent.name) and file.name != "sdk.txt":
+        if commit.startswith(file.parent.name):
             sys.exit(f"{revision} is frozen already, in {file.parent}; a release's files are never written again")
     release = Release(commit[:8], Path(binary).resolve())
     version = run(release.binary, "--version").strip()

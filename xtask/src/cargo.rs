@@ -9,13 +9,23 @@ use anyhow::{Context, Result, ensure};
 use serde_json::Value;
 use xshell::{Shell, cmd};
 
+/// Builds the program with one small test, so that its dependencies are those of all tests.
+const WITH_FEATURES_OF_TESTS: [&str; 6] =
+    ["build", "--workspace", "--bin", "holdfast", "--test", "tidy"];
+
 pub fn target_dir(sh: &Shell) -> PathBuf {
     crate::root().join(sh.var_os("CARGO_TARGET_DIR").unwrap_or_else(|| "target".into()))
 }
 
 /// The binary of `./dev demo`, in which only the busy paths are optimised.
 pub fn demo_binary(sh: &Shell) -> Result<PathBuf> {
-    executable(sh, "holdfast", &["build", "--profile", "demo", "--package", "holdfast-server"])
+    let command = [&WITH_FEATURES_OF_TESTS[..], &["--config", ".cargo/demo.toml"]].concat();
+    let built = executable(sh, "holdfast", &command)?;
+    // The tests' build takes the first name. Removing the second leaves a running demo alone.
+    let kept = sh.create_dir(target_dir(sh).join("demo"))?.join("holdfast");
+    sh.remove_path(&kept)?;
+    sh.copy_file(built, &kept)?;
+    Ok(kept)
 }
 
 /// The binary that is packaged.
@@ -23,9 +33,9 @@ pub fn release_binary(sh: &Shell) -> Result<PathBuf> {
     executable(sh, "holdfast", &["build", "--release", "--package", "holdfast-server"])
 }
 
-/// The binary that tests run. It is built with one of them, to have their features.
+/// The binary that tests run.
 pub fn debug_binary(sh: &Shell) -> Result<PathBuf> {
-    executable(sh, "holdfast", &["build", "--workspace", "--bin", "holdfast", "--test", "tidy"])
+    executable(sh, "holdfast", &WITH_FEATURES_OF_TESTS)
 }
 
 pub fn test_binary(sh: &Shell, name: &str, options: &[&str]) -> Result<PathBuf> {
@@ -36,7 +46,7 @@ pub fn test_binary(sh: &Shell, name: &str, options: &[&str]) -> Result<PathBuf> 
 pub fn given_binary_or(
     sh: &Shell,
     arguments: &[String],
-    build: fn(&Shell) -> Result<PathBuf>,
+    build: impl FnOnce(&Shell) -> Result<PathBuf>,
 ) -> Result<PathBuf> {
     let Some(given) = arguments.first() else { return build(sh) };
     let path = crate::root().join(given);

@@ -8,6 +8,11 @@ use crate::{cloud, install, kube, scripts, test, tidy};
 
 pub fn all(sh: &Shell) -> Result<()> {
     stage("format", || format(sh))?;
+    with_compiler(sh)?;
+    without_compiler(sh)
+}
+
+pub fn with_compiler(sh: &Shell) -> Result<()> {
     stage("clippy", || clippy(sh))?;
     independent_stage("documentation", || documentation(sh));
     independent_stage("clippy, as cargo-fuzz builds the sources", || {
@@ -15,7 +20,7 @@ pub fn all(sh: &Shell) -> Result<()> {
         let flags = ["--cfg", "fuzzing", "-D", "warnings"];
         Ok(cmd!(sh, "cargo clippy --workspace --locked --quiet --test fuzz -- {flags...}").run()?)
     });
-    without_compiler(sh)
+    Ok(())
 }
 
 /// The lints of scripts, of the deployment and of the dependencies.
@@ -37,8 +42,12 @@ pub fn format(sh: &Shell) -> Result<()> {
 pub fn clippy(sh: &Shell) -> Result<()> {
     let check = || linting(cmd!(sh, "cargo check --workspace --locked --quiet"));
     check().arg("--all-targets").run()?;
-    // Cargo leaves it out of all targets, even if it is named.
-    Ok(check().args(["--test", "simulation"]).run()?)
+    // Cargo leaves these out of all targets, even if they are named.
+    check().args(["--test", "simulation", "--test", "schedules"]).run()?;
+    for checker in ["holdfast-schedules/loom", "holdfast-schedules/shuttle"] {
+        check().args(["--test", "schedules", "--features", checker]).run()?;
+    }
+    Ok(())
 }
 
 /// What `cargo clippy` sets. The documentation is built with it too, so that it reuses clippy's work.

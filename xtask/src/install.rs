@@ -17,15 +17,14 @@ use crate::stages::say;
 /// A Debian package, and a shell command that succeeds if this machine has what the package brings.
 pub type Package = (&'static str, &'static str);
 
-const BUILD_TOOLS: [Package; 3] = [
-    ("git", "command -v git"),
-    ("ccache", "command -v ccache"),
-    // bindgen needs libclang.so, not libclang-cpp.so, and clang's own headers.
-    (
-        "libclang-dev",
-        "ls /usr/lib/llvm-*/lib/libclang[.-][s0-9]* /usr/lib/llvm-*/lib/clang/*/include/stddef.h",
-    ),
-];
+/// bindgen needs libclang, not libclang-cpp. It looks in these places, among others.
+const LIBCLANG: Package = (
+    "libclang-dev",
+    r#"test -n "$LIBCLANG_PATH" || test "$(uname)" = Darwin ||
+    find -H $(${LLVM_CONFIG_PATH:-llvm-config} --libdir) $(echo "$LD_LIBRARY_PATH" | tr : ' ') \
+        /usr/lib* /usr/local/lib* /usr/local/llvm* -maxdepth 3 \
+        -name 'libclang.so*' -o -name 'libclang-[0-9]*.so*' | grep -q ."#,
+);
 pub const POSTGRES: Package = ("postgresql", "ls /usr/lib/postgresql/*/bin/initdb");
 pub const PYTHON: Package = ("python3-venv", "python3 -c 'import ensurepip, venv'");
 pub const NODE: Package = ("npm", "command -v npm");
@@ -65,12 +64,16 @@ pub fn cache() -> PathBuf {
 
 /// Installs what every build needs, and sets the PATH.
 pub fn prepare(sh: &Shell) -> Result<()> {
-    // The compilers are chosen by the PATH: cargo watches CXX, so a plain `cargo build` would start
-    // over.
-    let first = [cache().join("bin"), crate::root().join("xtask/cxx"), "/usr/lib/ccache".into()];
+    let first = [cache().join("bin")];
     let rest = env::var_os("PATH").unwrap_or_default();
     sh.set_var("PATH", env::join_paths(first.into_iter().chain(env::split_paths(&rest)))?);
-    packages(sh, &BUILD_TOOLS)
+    // clang compiles RocksDB in half of GCC's time, which is not worth asking for a password.
+    let is_first_build = !crate::cargo::target_dir(sh).join("debug").exists();
+    let may_install = (is_first_build && is_root(sh)) || !succeeds(sh, LIBCLANG.1);
+    if may_install && packages(sh, &[LIBCLANG, ("clang", "command -v clang++")]).is_ok() {
+        return Ok(());
+    }
+    packages(sh, &[LIBCLANG])
 }
 
 /// Whether a shell command succeeds.
@@ -191,25 +194,13 @@ pub fn helm(sh: &Shell) -> Result<bool> {
     Ok(succeeds(sh, "command -v helm"))
 }
 
-/// The folder with conda-forge's build of the RocksDB that `librocksdb-sys` would compile.
-pub fn rocksdb(sh: &Shell) -> Option<PathBuf> {
-    let lock = sh.read_file(crate::root().join("Cargo.lock")).ok()?;
-    // The version of the crate ends with RocksDB's, as in "0.19.0+11.8.1".
-    let version = lock.split_once("name = \"librocksdb-sys\"")?.1.split(['+', '"']).nth(2)?;
-    conda_file(sh, "rocksdb", version, "lib/librocksdb.so")?.parent().map(Path::to_owned)
-}
-
-pub fn from_conda(sh: &Shell, name: &str, version: &str, program: &str) -> Option<PathBuf> {
-    conda_file(sh, name, version, &format!("bin/{program}"))
-}
-
 /// `None` without micromamba, or if conda-forge has no build for this machine.
-fn conda_file(sh: &Shell, name: &str, version: &str, file: &str) -> Option<PathBuf> {
+pub fn from_conda(sh: &Shell, name: &str, version: &str, program: &str) -> Option<PathBuf> {
     // Stages run side by side, and share micromamba's cache.
     static CONDA: Mutex<()> = Mutex::new(());
     let _one_at_a_time = CONDA.lock();
     let home = cache().join(format!("conda-{name}-{version}"));
-    let installed = home.join(file);
+    let installed = home.join("bin").join(program);
     if !installed.exists() {
         let create = cmd!(sh, "micromamba create -y -q -p {home} -c conda-forge {name}={version}");
         create.quiet().ignore_stdout().run().ok()?;

@@ -5,7 +5,7 @@ use xshell::{Shell, cmd};
 
 use crate::install::{self, Package};
 use crate::stages::{independent_stage, skip, stage};
-use crate::{cargo, soak};
+use crate::{cargo, released};
 
 const CHECK: &str = "the Helm chart";
 
@@ -42,7 +42,7 @@ pub fn run(sh: &Shell, arguments: &[String]) -> Result<()> {
     let tools = &sh.create_dir(install::cache().join("kubernetes"))?;
     stage("installing Kubernetes", || Ok(cmd!(sh, "{trial}/tools.sh {tools}").run()?))?;
     let binary = cargo::given_binary_or(sh, arguments, cargo::debug_binary)?;
-    let released = soak::released_binary(sh)?;
+    let released = released::binary(sh, released::BEFORE_AUTOPILOT, "dev")?;
     stage("the chart on Kubernetes", || {
         Ok(cmd!(sh, "{trial}/run.sh {tools} {trial}/steps.py {binary} {released}").run()?)
     })

@@ -14,6 +14,7 @@ use xshell::{Shell, cmd};
 mod browser;
 mod cargo;
 mod check;
+mod ci;
 mod cloud;
 mod delivery;
 mod deploy;
@@ -24,6 +25,7 @@ mod kube;
 mod package;
 mod quick;
 mod release;
+mod released;
 mod schedules;
 mod scripts;
 mod simulation;
@@ -54,10 +56,12 @@ pub fn run(arguments: &[String]) -> Result<()> {
             return Ok(());
         }
         "demo" => demo,
-        "test" => test::all,
+        "test" => test::run,
+        "ci" => ci::run,
         "quick" => quick::run,
         "check" => |sh, _| check::all(sh),
         "fix" => |sh, _| check::fix(sh),
+        "freeze" => released::freeze,
         "package" => package::run,
         "publish" => delivery::publish,
         "deploy" => delivery::deploy,

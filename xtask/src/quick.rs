@@ -1,7 +1,8 @@
 //! `./dev quick`: the tests of what has changed, and then its lints.
 //!
 //! A changed file selects all tests of its own crate. Below `server/`, it also selects the server's
-//! tests that are named after it or after a folder of its path. `./dev test` runs the rest.
+//! tests that are named after it or after a folder of its path. `./dev test` and `./dev ci` run
+//! the rest.
 
 use std::collections::BTreeSet;
 
@@ -9,7 +10,7 @@ use anyhow::{Context, Result};
 use xshell::{Shell, cmd};
 
 use crate::stages::stage;
-use crate::{check, test, tidy};
+use crate::{check, ci, test, tidy};
 
 /// Folders whose tests have other names than they have.
 const TESTED_AS: [(&str, &[&str]); 8] = [
@@ -35,13 +36,14 @@ const GENERAL: &str = "test(/^(api::problems|guest::journey|writes)::/)";
 pub fn run(sh: &Shell, files: &[String]) -> Result<()> {
     let files = if files.is_empty() { changed(sh)? } else { files.to_vec() };
     test::install_tools(sh)?;
-    let all_tests =
-        stage("building the tests", || test::names(test::nextest(sh, "list", "binary(=server)")))?;
+    let all_tests = stage("building the tests", || {
+        test::names(test::nextest(sh, "list", "binary(=server)").arg("--run-ignored=all"))
+    })?;
     let packages = packages()?;
     let mut filters = BTreeSet::from([ALWAYS.to_owned()]);
     filters.extend(files.iter().flat_map(|file| filters_of(file, &packages, &all_tests)));
     let filter = Vec::from_iter(filters).join(" | ");
-    stage("tests", || Ok(test::nextest(sh, "run", &filter).run()?))?;
+    stage("tests", || Ok(ci::with_ignored(sh, &filter).run()?))?;
     stage("format", || check::format(sh))?;
     stage("clippy", || check::clippy(sh))
 }
@@ -76,9 +78,6 @@ fn filters_of(file: &str, packages: &[(String, String)], tests: &[String]) -> Ve
         return Vec::new();
     };
     let mut filters = vec![format!("(package(={package}) - binary(=server))")];
-    if package == "holdfast-engine" {
-        filters.push("binary(=schedules)".to_owned());
-    }
     if !file.starts_with("server/") {
         return filters;
     }

@@ -8,7 +8,7 @@ use xshell::{Shell, cmd};
 
 use crate::install::{self, Package};
 use crate::stages::{say, stage};
-use crate::{cargo, soak};
+use crate::{cargo, released};
 
 /// The benchmarks that the build is optimised for. What they do not run is optimised for size.
 const LOAD: &str =
@@ -79,11 +79,11 @@ pub fn bench(sh: &Shell, arguments: &[String]) -> Result<()> {
         && (runs(arguments, "targets-batches") || has("scale") || has("scale-hotels"))
         && (may_build || sh.var_os("HOLDFAST_RELEASED_BUILD").is_some())
     {
-        match soak::optimised_released_binary(sh) {
+        match released::binary(sh, released::BEFORE_AUTOPILOT, "release") {
             Ok(path) => {
                 arguments_with_builds.extend(["--released".to_owned(), path.display().to_string()]);
             }
-            Err(error) => say(&format!("no build of the last release is measured: {error:#}")),
+            Err(error) => say(&format!("no build of the earlier release is measured: {error:#}")),
         }
     }
     run_benchmarks(sh, &arguments_with_builds)

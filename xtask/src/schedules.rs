@@ -44,7 +44,9 @@ impl Checkers {
     }
 
     pub fn check(&self, sh: &Shell) {
-        independent_stage("schedules: loom and shuttle", || {
+        independent_stage("schedules: threads, loom and shuttle", || {
+            let (passed, output) = run(schedules(sh, &self.threads, "checked::"))?;
+            ensure!(passed && output.contains("schedules::stress"), "{output}");
             passes(schedules(sh, &self.loom, ALL))?;
             // Of each scheduler, unless the caller asks for another number.
             let count = sh.var("HOLDFAST_SCHEDULES").unwrap_or_else(|_| "200".to_owned());

@@ -1,18 +1,14 @@
-//! `./dev soak`: what is too long for `./dev test`, for as long as one likes.
+//! `./dev soak`: what is too long for `./dev ci`, for as long as one likes.
 
-use std::path::PathBuf;
 use std::time::Duration;
 
 use anyhow::{Context, Result, ensure};
-use xshell::{Shell, cmd};
+use xshell::Shell;
 
 use crate::simulation::Simulator;
 use crate::stages::{independent_stage, new_seed, now, say};
 use crate::test::{self, nextest};
-use crate::{cargo, install, release, schedules};
-
-/// The last release, from which a cluster must upgrade node by node.
-const LAST_RELEASE: &str = "e0886f9d";
+use crate::{cargo, ci, release, released, schedules};
 
 /// The variable with which long tests run at their full size.
 pub const FULL_SIZE: &str = "HOLDFAST_TEST_SOAK";
@@ -66,7 +62,7 @@ fn repeat(minutes: u64, work: impl Fn() -> Result<()>) -> Result<()> {
 /// Every test that may have a short form, once at its full size. The proxies have their own part.
 fn full(sh: &Shell) -> Result<()> {
     independent_stage("loom with all its preemptions", || schedules::every(sh));
-    let tests = nextest(sh, "run", "binary(=server) - test(/^deploy::proxies::behind/)");
+    let tests = ci::with_ignored(sh, "binary(=server) - test(/^deploy::proxies::behind/)");
     Ok(tests.env(FULL_SIZE, "1").run()?)
 }
 
@@ -74,14 +70,14 @@ fn properties(sh: &Shell, minutes: u64) -> Result<()> {
     repeat(minutes, || {
         let seed = new_seed().to_string();
         say(&format!("PROPTEST_RNG_SEED={seed}"));
-        let tests = nextest(sh, "run", "binary(=engine) | binary(=fuzz)");
+        let tests = ci::with_ignored(sh, "binary(=engine) | binary(=fuzz)");
         Ok(tests.env("PROPTEST_RNG_SEED", seed).run()?)
     })
 }
 
 fn money(sh: &Shell, minutes: u64) -> Result<()> {
     repeat(minutes, || {
-        let tests = nextest(sh, "run", "test(/^guest::money::random/)")
+        let tests = ci::with_ignored(sh, "test(/^guest::money::random/)")
             .env("HOLDFAST_MONEY_SEED", new_seed().to_string())
             .env("HOLDFAST_MONEY_SEQUENCES", "10");
         Ok(tests.run()?)
@@ -89,7 +85,7 @@ fn money(sh: &Shell, minutes: u64) -> Result<()> {
 }
 
 fn faults(sh: &Shell, minutes: u64) -> Result<()> {
-    let tests = nextest(sh, "run", "test(/^(faults|crash|cluster|linearizable)::/)")
+    let tests = ci::with_ignored(sh, "test(/^(faults|crash|cluster|linearizable)::/)")
         .env(FULL_SIZE, "1")
         .env("HOLDFAST_CRASH_ROUNDS", "20");
     repeat(minutes, || Ok(tests.run()?))
@@ -103,7 +99,7 @@ fn elections(sh: &Shell, minutes: u64) -> Result<()> {
 }
 
 fn demand(sh: &Shell) -> Result<()> {
-    let file = test::demand(sh);
+    let file = ci::demand(sh);
     ensure!(
         file.is_file(),
         "HOLDFAST_DEMAND_CSV names no file; docs/internals/testing.md says which it is"
@@ -115,38 +111,9 @@ fn demand(sh: &Shell) -> Result<()> {
 fn upgrade(sh: &Shell, minutes: u64) -> Result<()> {
     let tests = nextest(sh, "run", "test(/^faults::upgrade::/)")
         .args(["--run-ignored=only", "--no-capture"])
-        .env("HOLDFAST_RELEASED_BUILD", released_binary(sh)?)
+        .env("HOLDFAST_RELEASED_BUILD", released::binary(sh, released::LAST, "dev")?)
         .env(FULL_SIZE, "1");
     repeat(minutes, || Ok(tests.run()?))
-}
-
-/// The binary of the last release: the one that is named, or one that is built from the history.
-pub fn released_binary(sh: &Shell) -> Result<PathBuf> {
-    released(sh, &format!("holdfast-{LAST_RELEASE}"), "dev", "debug")
-}
-
-/// The same for benchmarks, with the profile `release`.
-pub fn optimised_released_binary(sh: &Shell) -> Result<PathBuf> {
-    released(sh, &format!("holdfast-{LAST_RELEASE}-release"), "release", "release")
-}
-
-fn released(sh: &Shell, name: &str, profile: &str, folder: &str) -> Result<PathBuf> {
-    if let Some(named) = sh.var_os("HOLDFAST_RELEASED_BUILD") {
-        return Ok(crate::root().join(named));
-    }
-    let binary = install::cache().join(name);
-    if !binary.exists() {
-        let work = sh.create_temp_dir()?;
-        let root = crate::root();
-        let _inside = sh.push_dir(work.path());
-        cmd!(sh, "git clone --quiet --no-checkout {root} .").run()?;
-        cmd!(sh, "git checkout --quiet {LAST_RELEASE}").run()?;
-        cmd!(sh, "cargo build --locked --package holdfast-server --target-dir target")
-            .args(["--profile", profile])
-            .run()?;
-        cmd!(sh, "install -D target/{folder}/holdfast {binary}").run()?;
-    }
-    Ok(binary)
 }
 
 fn doors(sh: &Shell, minutes: u64) -> Result<()> {
@@ -157,7 +124,7 @@ fn doors(sh: &Shell, minutes: u64) -> Result<()> {
 
 /// The tests of a debug build allow a busy machine seconds. Here the bound is the promised one.
 fn hostile(sh: &Shell, minutes: u64) -> Result<()> {
-    let tests = nextest(sh, "run", "test(/^hostile::(table|floods)::/)")
+    let tests = ci::with_ignored(sh, "test(/^hostile::(table|floods)::/)")
         .arg("--no-capture")
         .env("HOLDFAST_HOSTILE_BUILD", cargo::release_binary(sh)?)
         .env("HOLDFAST_PROBE_P99_MS", "100");
@@ -166,7 +133,7 @@ fn hostile(sh: &Shell, minutes: u64) -> Result<()> {
 
 fn proxies(sh: &Shell, minutes: u64) -> Result<()> {
     let named = Vec::from_iter(sh.var("HOLDFAST_TEST_BUILD"));
-    let tests = nextest(sh, "run", "test(/^deploy::proxies::behind/)")
+    let tests = ci::with_ignored(sh, "test(/^deploy::proxies::behind/)")
         .arg("--no-capture")
         .env("HOLDFAST_TEST_BUILD", cargo::given_binary_or(sh, &named, cargo::release_binary)?)
         .env(FULL_SIZE, "1");

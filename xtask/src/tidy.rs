@@ -18,6 +18,7 @@ pub mod layers;
 pub mod limits;
 pub mod messages;
 pub mod pages;
+pub mod sdk;
 pub mod style;
 
 /// Writes the generated pages. A test only compares them.

@@ -171,3 +171,15 @@ fn every_asset_of_a_page_exists() {
     let files = texts(&web, &folders, &["rs", "html"]).expect("the pages can be read");
     none(&pages::incomplete(&files, &|name| web.join("assets").join(name).is_file()));
 }
+
+#[test]
+fn the_rust_client_has_every_public_item_that_was_released() {
+    let current = tidy::sdk::of_checkout(root()).expect("the client can be read");
+    let mut lists = texts(root(), &["server/tests/released".to_owned()], &["txt"]).expect("lists");
+    lists.retain(|(path, _)| path.ends_with("sdk.txt"));
+    assert!(!lists.is_empty(), "no release has sdk.txt");
+    for (path, list) in lists {
+        let gone = list.lines().filter(|line| !current.contains(*line));
+        none(&Vec::from_iter(gone.map(|line| format!("{}: `{line}` is gone", path.display()))));
+    }
+}

@@ -91,6 +91,7 @@ fn every_province_has_hotels_and_the_famous_ones_many() {
 }
 
 #[test]
+#[ignore = "ci: takes long"]
 fn the_number_of_hotels_is_bounded() {
     assert_eq!(Demo::new(settings(1, 0)).len(), HOTELS_MIN);
     assert_eq!(Demo::new(settings(1, HOTELS_MAX + 1)).len(), HOTELS_MAX);

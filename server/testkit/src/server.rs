@@ -42,6 +42,12 @@ fn built() -> PathBuf {
     test.ancestors().nth(2).unwrap().to_owned()
 }
 
+/// Sends a signal by name. The shell does it, because a minimal system has no program `kill`.
+pub fn signal(child: &Child, name: &str) {
+    let script = format!("kill -{name} {}", child.id());
+    assert!(Command::new("sh").args(["-c", &script]).status().unwrap().success());
+}
+
 pub struct Server {
     child: Child,
     data_dir: PathBuf,
@@ -194,9 +200,7 @@ impl Server {
 
     /// Sends a signal by name.
     pub fn signal(&self, name: &str) {
-        let name = format!("-{name}");
-        let id = self.child.id().to_string();
-        assert!(Command::new("kill").args([&name, &id]).status().unwrap().success());
+        signal(&self.child, name);
     }
 
     /// Everything it has printed.

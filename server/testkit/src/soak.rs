@@ -1,4 +1,4 @@
-//! The two sizes of a long test: short in `./dev test`, and full in `./dev soak`, which sets
+//! The two sizes of a long test: short by default, and full in `./dev soak`, which sets
 //! `HOLDFAST_TEST_SOAK`.
 //!
 //! **Invariant:** the short size still goes through every kind of fault or case.

@@ -63,6 +63,7 @@ fn files_with(path: &Path, pieces: &[impl AsRef<[u8]>]) -> Vec<PathBuf> {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "ci: needs PostgreSQL"]
 async fn an_erased_guest_is_in_no_file_of_three_nodes_nor_in_the_mirror() {
     let (mut nodes, mirror) = (Nodes::new(3), Postgres::start());
     nodes.configure(&format!("[mail]\nfrom = \"desk@example.com\"\n{}", mirror.section()));

@@ -51,6 +51,7 @@ async fn cluster(voters: u64, smtp: &Smtp, certificate: &str) -> Nodes {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "ci: needs Python and Node.js"]
 async fn the_next_leader_sends_the_mail_that_got_no_answer_and_not_the_earlier_ones() {
     let dir = Dir::new();
     let (mut smtp, certificate) = secured(&dir, "PLAIN");
@@ -78,6 +79,7 @@ async fn the_next_leader_sends_the_mail_that_got_no_answer_and_not_the_earlier_o
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "ci: needs Python and Node.js"]
 async fn nothing_is_sent_to_a_server_without_starttls_or_a_trusted_certificate() {
     let dir = Dir::new();
     let (mut untrusted, certificate) = secured(&dir, "LOGIN");
@@ -98,6 +100,7 @@ async fn nothing_is_sent_to_a_server_without_starttls_or_a_trusted_certificate()
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "ci: needs Python and Node.js"]
 async fn mails_lead_to_the_pages_at_their_configured_address() {
     let (dir, mut smtp) = (Dir::new(), Smtp::start(&[]));
     let section = format!(

@@ -81,6 +81,7 @@ async fn operators_read_the_change_feed_by_position_and_type() {
 }
 
 #[tokio::test]
+#[ignore = "ci: reads the metrics of its process"]
 async fn a_removed_reader_of_the_change_feed_has_no_lag() {
     let app = TestServer::open().await;
     app.hotel(&app.partner("p1")).await;

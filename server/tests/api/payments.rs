@@ -107,6 +107,7 @@ impl Rig {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "ci: needs Python and Node.js"]
 async fn a_node_that_is_killed_at_each_step_moves_every_amount_once() {
     let mut rig = Rig::open(1).await;
     for when in ["before", "after"] {
@@ -118,6 +119,7 @@ async fn a_node_that_is_killed_at_each_step_moves_every_amount_once() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "ci: needs Python and Node.js"]
 async fn the_next_leader_finishes_the_step_whose_answer_the_killed_one_never_got() {
     let mut rig = Rig::open(3).await;
     rig.stay("capture", "after").await;

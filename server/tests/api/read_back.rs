@@ -92,6 +92,7 @@ async fn an_export_changes_nothing_and_undoes_later_changes() {
 }
 
 #[tokio::test]
+#[ignore = "ci: needs Python and Node.js"]
 async fn another_program_computes_the_digest_and_finds_a_drift_in_three_calls() {
     let app = TestServer::open().await;
     let partner = app.partner("chain-a");

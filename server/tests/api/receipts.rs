@@ -26,6 +26,7 @@ async fn issue(desk: &Client, booking: &str, key: &str) -> Reply {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "ci: runs a cluster"]
 async fn receipts_are_numbered_without_a_gap_through_rivals_retries_and_a_killed_leader() {
     let mut nodes = Nodes::new(3);
     (1..=3).for_each(|node| nodes.start(node));
@@ -73,6 +74,7 @@ async fn receipts_are_numbered_without_a_gap_through_rivals_retries_and_a_killed
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "ci: runs a cluster"]
 async fn each_refund_gets_one_credit_note_through_a_killed_leader() {
     let mut nodes = Nodes::new(3);
     (1..=3).for_each(|node| nodes.start(node));

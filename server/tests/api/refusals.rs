@@ -66,6 +66,7 @@ async fn a_refusal_is_found_with_its_request_and_blockers_after_a_restart() {
 }
 
 #[tokio::test]
+#[ignore = "ci: runs a cluster"]
 async fn any_node_asks_all_nodes_and_names_those_that_do_not_answer() {
     let (backup, mut nodes) = (Dir::new(), Nodes::new(3));
     nodes.configure(&format!(

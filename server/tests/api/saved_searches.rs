@@ -12,6 +12,7 @@ const SAVED: &str = "/v1/me/saved-searches";
 const NAME: &str = "Honeymoon with Malee";
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "ci: needs Python and Node.js"]
 async fn the_next_leader_mails_a_fall_from_before_its_time_and_no_file_has_the_name() {
     let (mut smtp, mut nodes) = (Smtp::start(&[]), Nodes::new(3));
     let port = smtp.port;

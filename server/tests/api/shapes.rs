@@ -226,6 +226,7 @@ fn for_people(text: &str, what: &str) {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "ci: takes long"]
 async fn refusals_do_not_reveal_the_implementation() {
     let app = TestServer::open().await;
     let (document, endpoints) = endpoints(&app).await;

@@ -77,6 +77,7 @@ async fn a_request_has_one_span_whose_stages_add_up_to_its_duration() {
 }
 
 #[tokio::test]
+#[ignore = "ci: runs a cluster"]
 async fn a_trace_continues_on_every_node_that_applies_its_command() {
     let (mut nodes, collector) = (Nodes::new(3), Collector::start());
     nodes.configure(&collector.section(0.0));

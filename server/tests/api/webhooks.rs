@@ -49,6 +49,7 @@ pub fn is_in_a_file(path: &Path, text: &str) -> bool {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "ci: needs Python and Node.js"]
 async fn the_published_libraries_verify_a_webhook_with_either_secret_and_no_file_has_one() {
     let (dir, mut receiver) = (Dir::new(), Receiver::start().await);
     let mut node = Watched::start(&dir, PRIVATE);
@@ -91,6 +92,7 @@ async fn the_published_libraries_verify_a_webhook_with_either_secret_and_no_file
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "ci: runs a cluster"]
 async fn the_next_leader_continues_with_the_first_event_that_was_not_answered() {
     let (mut nodes, mut receiver) = (Nodes::new(3), Receiver::start().await);
     nodes.configure(PRIVATE);

@@ -103,6 +103,7 @@ async fn restored(dir: &TempDir, at: At, point: &Point) -> Made {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "ci: takes long"]
 async fn purged_entries_are_in_the_backup_and_a_restore_has_every_booking() {
     let dir = tempfile::tempdir().unwrap();
     making::write_keys(dir.path());

@@ -98,6 +98,7 @@ fn admin(words: &[&str]) -> (bool, String) {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "ci: runs a cluster"]
 async fn a_lost_cluster_is_restored_with_all_but_the_newest_bookings() {
     let place = tempfile::tempdir().unwrap();
     let from = place.path().to_str().unwrap().to_owned();

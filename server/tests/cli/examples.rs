@@ -64,6 +64,7 @@ fn every_command_is_documented_with_an_example() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "ci: needs PostgreSQL"]
 async fn every_example_works_and_prints_no_key_and_no_guest() {
     let stage = Stage::new().await;
     let keys = ["signing.key", "deployment.key", "operator.token"];
@@ -82,6 +83,7 @@ async fn every_example_works_and_prints_no_key_and_no_guest() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "ci: needs PostgreSQL"]
 async fn with_json_every_command_prints_json_and_nothing_else() {
     let (stage, commands) = (Stage::new().await, commands());
     for (_, line) in examples().filter(|(_, line)| !line.starts_with("holdfast demo")) {

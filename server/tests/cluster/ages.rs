@@ -30,6 +30,7 @@ fn age_ms(reply: &Reply) -> Option<u128> {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "ci: runs a cluster"]
 async fn a_nodes_state_is_never_older_than_reported_or_requested() {
     let mut nodes = three().await;
     let leader = nodes.leader().await;

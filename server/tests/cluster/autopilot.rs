@@ -184,6 +184,7 @@ async fn downloads(nodes: &Nodes, url: &str) -> Vec<Vec<u8>> {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "ci: runs a cluster"]
 async fn a_follower_and_then_the_leader_lose_their_disks_and_are_replaced_while_guests_book() {
     let mut nodes = Nodes::new(3);
     with_seeds(&nodes, &SEEDS);
@@ -206,6 +207,7 @@ async fn a_follower_and_then_the_leader_lose_their_disks_and_are_replaced_while_
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "ci: runs a cluster"]
 async fn a_learner_joins_leaves_comes_back_and_is_removed_when_it_is_silent() {
     const LEARNER: u64 = 4;
     let mut nodes = Nodes::new(3);
@@ -248,6 +250,7 @@ async fn a_learner_joins_leaves_comes_back_and_is_removed_when_it_is_silent() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "ci: runs a cluster"]
 async fn seeds_that_lost_all_disks_refuse_to_start_empty_and_are_restored_from_their_backup() {
     let places = [(); 2].map(|()| tempfile::tempdir().unwrap());
     let [old_place, new_place] = places.each_ref().map(|it| it.path().to_str().unwrap());
@@ -287,6 +290,7 @@ async fn seeds_that_lost_all_disks_refuse_to_start_empty_and_are_restored_from_t
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "ci: runs a cluster"]
 async fn a_cluster_switches_autopilot_on_node_by_node_and_then_replaces_a_wiped_voter() {
     let mut nodes = Nodes::new(3);
     prepare(&nodes, &SEEDS);
@@ -306,6 +310,7 @@ async fn a_cluster_switches_autopilot_on_node_by_node_and_then_replaces_a_wiped_
 }
 
 #[tokio::test]
+#[ignore = "ci: runs a cluster"]
 async fn a_node_that_waits_for_its_id_answers_probes_and_stops_in_order() {
     let nodes = Nodes::new(3);
     with_seeds(&nodes, &[1]);
@@ -317,6 +322,7 @@ async fn a_node_that_waits_for_its_id_answers_probes_and_stops_in_order() {
 }
 
 #[test]
+#[ignore = "ci: runs a cluster"]
 fn a_seed_whose_address_is_not_the_one_in_the_seeds_says_what_to_set() {
     let nodes = Nodes::new(3);
     with_seeds(&nodes, &[1]);

@@ -27,6 +27,7 @@ fn is_first_answer(reply: &Reply, id: &str) {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "ci: runs a cluster"]
 async fn a_frozen_node_does_not_refuse_what_was_created_meanwhile() {
     let nodes = three().await;
     let (leader, frozen) = (nodes.leader().await, nodes.follower().await);

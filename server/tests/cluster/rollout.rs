@@ -26,6 +26,7 @@ fn count_waiting(versions: &Value) -> usize {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "ci: runs a cluster"]
 async fn a_rollout_stops_one_node_at_a_time_and_then_switches_the_versions() {
     let mut nodes = Nodes::new(3);
     let hold = variable("HOLDFAST_CLUSTER_HOLD_VERSIONS", "true");

@@ -39,6 +39,7 @@ fn is_quiet(ended: &Ended) {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "ci: runs a cluster"]
 async fn no_orderly_stop_logs_an_error() {
     let mut nodes = three().await;
     for round in 0..sized(1, 3) {
@@ -69,6 +70,7 @@ fn through_others(nodes: &Nodes, but: u64, run: usize) -> Writes {
 }
 
 #[test]
+#[ignore = "ci: runs a cluster"]
 fn no_orderly_stop_of_a_standalone_node_logs_an_error() {
     let data = tempfile::tempdir().unwrap();
     is_quiet(&stop(Server::start(data.path())));

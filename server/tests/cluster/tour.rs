@@ -169,6 +169,7 @@ fn has_none_of(path: &Path, texts: &regex::bytes::Regex) {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "ci: runs a cluster"]
 async fn accounts_keys_and_the_audit_survive_a_killed_leader_and_leave_no_secret_on_disk() {
     let mut tour = Tour { nodes: Nodes::new(3), turn: Cell::new(0), attempts: Cell::new(0) };
     (1..=3).for_each(|node| tour.nodes.start(node));

@@ -19,7 +19,7 @@ fn columns(postgres: &Postgres) -> BTreeSet<String> {
 }
 
 #[tokio::test]
-#[ignore = "needs PostgreSQL"]
+#[ignore = "ci: needs PostgreSQL"]
 async fn every_released_column_keeps_its_type() {
     let postgres = Postgres::start();
     let dir = tempfile::tempdir().unwrap();
@@ -33,7 +33,7 @@ async fn every_released_column_keeps_its_type() {
 }
 
 #[test]
-#[ignore = "needs PostgreSQL"]
+#[ignore = "ci: needs PostgreSQL"]
 fn a_changed_type_and_a_dropped_view_are_breaks() {
     let postgres = Postgres::start();
     postgres.psql("CREATE SCHEMA holdfast; CREATE TABLE t (a bigint, b text, added date)");

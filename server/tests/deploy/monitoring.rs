@@ -25,6 +25,7 @@ fn matches<'a>(pattern: &str, text: &'a str) -> Vec<&'a str> {
 }
 
 #[test]
+#[ignore = "ci: needs Prometheus"]
 fn every_alert_is_explained_and_passes_its_test() {
     let (rules, tests) = (read("prometheus/alerts.yml"), read("prometheus/alerts.test.yml"));
     let alerts = matches(r"- alert: (\w+)", &rules);
@@ -37,6 +38,7 @@ fn every_alert_is_explained_and_passes_its_test() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "ci: needs PostgreSQL"]
 async fn every_expression_finds_its_series_and_labels_in_a_live_cluster() {
     let dir = tempfile::tempdir().unwrap();
     let backup = format!("[backup]\nto = \"file://{}/backup\"\n", dir.path().display());
@@ -74,6 +76,7 @@ async fn every_expression_finds_its_series_and_labels_in_a_live_cluster() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "ci: runs a cluster"]
 async fn a_removed_member_raises_no_alarm() {
     let (mut nodes, _) = cluster("").await;
     let lost = nodes.follower().await;

@@ -22,11 +22,13 @@ use crate::deploy::{Running, adapted, cluster, plain};
 const NDJSON: &str = "application/x-ndjson";
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "ci: needs a proxy"]
 async fn behind_nginx_streams_flow_and_restarts_fail_no_request() {
     behind(nginx).await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "ci: needs a proxy"]
 async fn behind_haproxy_streams_flow_and_restarts_fail_no_request() {
     behind(haproxy).await;
 }
@@ -161,6 +163,7 @@ async fn large_import(client: &Client, hotel: &Hotel) {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "ci: runs a cluster"]
 async fn streamed_replies_ask_not_to_be_buffered() {
     let (nodes, hotel) = cluster("").await;
     for (role, request) in [

@@ -12,6 +12,7 @@ use crate::deploy::guests::Guests;
 use crate::deploy::{cluster, holdfast};
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "ci: runs a cluster"]
 async fn a_request_that_meets_a_leader_on_its_way_out_waits_for_the_next() {
     let (nodes, hotel) = cluster("").await;
     let mut guests = Guests::of(&hotel);
@@ -34,6 +35,7 @@ async fn a_request_that_meets_a_leader_on_its_way_out_waits_for_the_next() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "ci: runs a cluster"]
 async fn a_stopping_node_is_not_ready_but_serves_until_a_second_signal() {
     let (mut nodes, hotel) = cluster(&format!("[http]\ndrain_ms = {DRAIN_MS_MAX}\n")).await;
     let node = nodes.leader().await;
@@ -61,6 +63,7 @@ async fn a_stopping_node_is_not_ready_but_serves_until_a_second_signal() {
 }
 
 #[tokio::test]
+#[ignore = "ci: depends on timing"]
 async fn the_public_port_can_refuse_connections_during_a_replay() {
     let address = free_ports(1)[0];
     let listener = Listener::bind(address, 1).await.unwrap();

@@ -33,7 +33,7 @@ async fn days_pass(nodes: &Nodes, orders: &Orders) {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-#[cfg_attr(not(target_arch = "x86_64"), ignore = "needs x86_64")]
+#[ignore = "ci: injects faults"]
 async fn an_archived_booking_is_read_at_a_node_that_has_it_from_a_snapshot() {
     let _alone = alone().await;
     let mut nodes = Nodes::new(3);

@@ -28,7 +28,7 @@ async fn log_is_right(nodes: &Nodes, node: u64) {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-#[cfg_attr(not(target_arch = "x86_64"), ignore = "needs x86_64")]
+#[ignore = "ci: injects faults"]
 async fn a_jump_of_the_wall_clock_does_not_move_log_time_or_end_holds() {
     let _alone = alone().await;
     let mut nodes = Nodes::new(3);

@@ -24,7 +24,7 @@ const HANGS_US: i64 = 4_000_000;
 const END_MAX: Duration = Duration::from_secs(60);
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-#[cfg_attr(not(target_arch = "x86_64"), ignore = "needs x86_64")]
+#[ignore = "ci: injects faults"]
 async fn slow_and_failing_disks_lose_nothing() {
     let _alone = alone().await;
     let mut nodes = Nodes::new(3);
@@ -226,7 +226,7 @@ async fn all_full<'a>(trial: &mut Trial, disk: impl Fn(u64) -> &'a Small) {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-#[cfg_attr(not(target_arch = "x86_64"), ignore = "needs x86_64")]
+#[ignore = "ci: injects faults"]
 async fn a_standalone_node_whose_disk_hangs_acknowledges_nothing_and_answers_all() {
     let mut nodes = Nodes::new(1);
     let orders = Orders::load(&mut nodes, 1);

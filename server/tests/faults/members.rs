@@ -8,6 +8,7 @@ use crate::faults::relay::Relays;
 use crate::faults::trial::{Trial, alone, rounds, say};
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "ci: injects faults"]
 async fn nodes_are_replaced_under_new_ids_while_guests_book() {
     let _alone = alone().await;
     let mut trial = Trial::begin(Nodes::new(3), 3).await;
@@ -53,6 +54,7 @@ fn hello_of_version(version: u8) -> Vec<u8> {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "ci: injects faults"]
 async fn a_node_of_another_frame_version_is_refused_with_a_reason() {
     let _alone = alone().await;
     let (nodes, ways) = Nodes::behind_relays(3);

@@ -44,6 +44,7 @@ const CUTS: [Cut; 6] = [
 ];
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "ci: injects faults"]
 async fn a_network_partition_loses_nothing() {
     let _alone = alone().await;
     let (nodes, ways) = Nodes::behind_relays(3);

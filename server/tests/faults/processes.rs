@@ -14,6 +14,7 @@ use crate::faults::trial::{Trial, alone, rounds};
 const HANDED_ON_MAX: Duration = Duration::from_secs(6);
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "ci: injects faults"]
 async fn nodes_that_are_killed_or_stopped_lose_nothing() {
     let _alone = alone().await;
     let mut trial = Trial::begin(Nodes::new(3), 3).await;
@@ -72,6 +73,7 @@ async fn nodes_that_are_killed_or_stopped_lose_nothing() {
 /// The leader is frozen while the others elect another one. It wakes up with an old state, and with
 /// requests that arrived meanwhile.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "ci: injects faults"]
 async fn a_leader_that_was_frozen_neither_refuses_nor_acknowledges_from_its_old_state() {
     let _alone = alone().await;
     let mut trial = Trial::begin(Nodes::new(3), 3).await;

@@ -142,6 +142,7 @@ fn sent_from(nodes: &mut Nodes) -> BTreeSet<u64> {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "ci: injects faults"]
 async fn a_follower_killed_while_it_is_sent_a_snapshot_loses_nothing() {
     let _alone = alone().await;
     let (nodes, ways) = Nodes::behind_relays(3);
@@ -229,7 +230,7 @@ async fn killed_during_install(trial: &mut Trial) {
 /// A node that dies at the first sync of its first start, at the second of its second start, and so
 /// on until one start succeeds. So it dies once between any two steps to the disk.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-#[cfg_attr(not(target_arch = "x86_64"), ignore = "needs x86_64")]
+#[ignore = "ci: injects faults"]
 async fn a_follower_that_dies_at_every_sync_of_an_install_loses_nothing() {
     let _alone = alone().await;
     let mut nodes = Nodes::new(3);

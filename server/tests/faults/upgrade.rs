@@ -179,6 +179,7 @@ async fn a_cluster_of_the_last_release_is_upgraded_node_by_node_under_load() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "ci: injects faults"]
 async fn a_cluster_is_upgraded_to_another_file_format_while_guests_book() {
     let _alone = alone().await;
     let nodes = Nodes::new(3);

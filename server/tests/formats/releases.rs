@@ -101,7 +101,7 @@ async fn the_cold_records_of_51ed3714_open_and_restore_whole() {
 }
 
 #[tokio::test]
-#[ignore = "needs PostgreSQL"]
+#[ignore = "ci: needs PostgreSQL"]
 async fn a_mirror_of_e0886f9d_keeps_its_rows_and_catches_up() {
     let postgres = mirror_catches_up("e0886f9d", 33, 55).await;
     // This booking is archived. Its guest paid for one night, and left on the day of arrival.
@@ -111,7 +111,7 @@ async fn a_mirror_of_e0886f9d_keeps_its_rows_and_catches_up() {
 }
 
 #[tokio::test]
-#[ignore = "needs PostgreSQL"]
+#[ignore = "ci: needs PostgreSQL"]
 async fn a_mirror_of_51ed3714_keeps_its_rows_and_catches_up() {
     mirror_catches_up("51ed3714", 28, 53).await;
 }

@@ -62,6 +62,7 @@ async fn a_wrong_contact_is_refused_with_its_field() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "ci: needs Python and Node.js"]
 async fn the_confirmation_and_its_calendar_file_say_how_to_reach_the_hotel() {
     let (app, mut smtp) = open().await;
     let hotel = app.hotel("Sea", (1, 1), |body| *body = merged(body, &contact())).await;

@@ -46,6 +46,7 @@ async fn is_listed(till: &Till, status: &str, open: [i64; 2]) {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "ci: needs Python and Node.js"]
 async fn the_rest_after_a_deposit_is_due_from_check_out_until_it_is_paid_or_written_off() {
     let till = open_till().await;
     till.set_deposit(1_000).await;
@@ -78,6 +79,7 @@ async fn the_rest_after_a_deposit_is_due_from_check_out_until_it_is_paid_or_writ
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "ci: needs Python and Node.js"]
 async fn a_mistyped_payment_is_reversed_and_the_card_pays_the_right_balance() {
     let till = open_till().await;
     till.set_deposit(1_000).await;
@@ -108,6 +110,7 @@ async fn a_mistyped_payment_is_reversed_and_the_card_pays_the_right_balance() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "ci: needs Python and Node.js"]
 async fn goodwill_is_refunded_once_and_never_beyond_what_the_guest_has_paid() {
     let till = open_till().await;
     let desk = till.app.partner("chain");
@@ -136,6 +139,7 @@ async fn goodwill_is_refunded_once_and_never_beyond_what_the_guest_has_paid() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "ci: needs Python and Node.js"]
 async fn goodwill_returns_a_fee_and_a_part_of_a_deposit_without_charging_it_again() {
     let till = open_till().await;
     let cancelled = by_card(&till, 10).await;
@@ -155,6 +159,7 @@ async fn goodwill_returns_a_fee_and_a_part_of_a_deposit_without_charging_it_agai
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "ci: needs Python and Node.js"]
 async fn every_entry_by_hand_can_be_reversed_in_turn_and_the_list_follows() {
     let till = open_till().await;
     let id = by_transfer(&till, 20).await;
@@ -181,6 +186,7 @@ async fn every_entry_by_hand_can_be_reversed_in_turn_and_the_list_follows() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "ci: needs Python and Node.js"]
 async fn a_declined_charge_is_listed_and_what_is_written_off_is_not_charged_again() {
     let till = open_till().await;
     let order = till.order(20, json!({"method": "mock", "token": "tok_partial"})).await;
@@ -199,6 +205,7 @@ async fn a_declined_charge_is_listed_and_what_is_written_off_is_not_charged_agai
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "ci: needs Python and Node.js"]
 async fn a_booking_with_open_money_is_archived_only_once_that_is_settled() {
     let till = open_till().await;
     let owed = by_transfer(&till, 12).await;
@@ -215,6 +222,7 @@ async fn a_booking_with_open_money_is_archived_only_once_that_is_settled() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "ci: needs Python and Node.js"]
 async fn the_entry_that_settles_a_debt_removes_its_row_before_the_booking_can_be_archived() {
     let till = open_till().await;
     let app = &till.app.state.app;
@@ -230,6 +238,7 @@ async fn the_entry_that_settles_a_debt_removes_its_row_before_the_booking_can_be
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "ci: needs Python and Node.js"]
 async fn a_late_report_that_an_archived_ledger_already_has_asks_nobody_to_refund_again() {
     let till = open_till().await;
     let id = by_card(&till, 12).await;

@@ -58,6 +58,7 @@ async fn stated(caller: &Caller, of: &str, pointer: &str) -> i64 {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "ci: needs Python and Node.js"]
 async fn refunds_issue_credit_notes_that_name_the_tax_invoice_and_add_up_to_it() {
     let (app, hotel) = open_in(paying().await, None).await;
     name_seller(&app, &hotel, "Seaside Ltd").await.expect(200);

@@ -253,6 +253,7 @@ fn a_conversion_rounds_once_half_up_in_the_minor_units_of_both_currencies() {
 
 /// Node.js has ICU, which has CLDR.
 #[test]
+#[ignore = "ci: needs Python and Node.js"]
 fn every_currency_is_written_as_icu_writes_it_with_the_decimals_of_iso_4217() {
     let baht = Money::new(Amount(123_450), Currency::THB);
     assert_eq!(baht.display(Language::Th), "฿1,234.50");

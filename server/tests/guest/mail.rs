@@ -69,6 +69,7 @@ async fn dead_letters(app: &TestNode, count: usize) -> Vec<Value> {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "ci: needs Python and Node.js"]
 async fn guest_and_owner_are_told_of_a_booking_its_change_and_its_end_in_their_languages() {
     let (app, mut smtp) = open().await;
     add_owner(&app, &mut smtp, "o@example.com").await;
@@ -122,6 +123,7 @@ async fn guest_and_owner_are_told_of_a_booking_its_change_and_its_end_in_their_l
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "ci: needs Python and Node.js"]
 async fn an_international_domain_is_mailed_in_punycode_and_an_agents_customer_is_mailed() {
     let (app, mut smtp) = open().await;
     let hotel = app.hotel("Sea", (1, 1), |_| {}).await;
@@ -142,6 +144,7 @@ async fn an_international_domain_is_mailed_in_punycode_and_an_agents_customer_is
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "ci: needs Python and Node.js"]
 async fn a_guest_with_an_account_is_told_of_an_offer_and_its_expiry() {
     let (app, mut smtp) = open().await;
     let hotel = app.hotel("Sea", (1, 1), |_| {}).await;
@@ -159,6 +162,7 @@ async fn a_guest_with_an_account_is_told_of_an_offer_and_its_expiry() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "ci: needs Python and Node.js"]
 async fn every_mail_arrives_after_an_outage_and_only_one_without_an_answer_twice() {
     let (app, mut smtp) = open().await;
     let hotel = app.hotel("Sea", (1, 20), |_| {}).await;
@@ -196,6 +200,7 @@ async fn every_mail_arrives_after_an_outage_and_only_one_without_an_answer_twice
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "ci: needs Python and Node.js"]
 async fn a_refusal_of_the_account_makes_no_dead_letter() {
     let (app, mut smtp) = open().await;
     let hotel = app.hotel("Sea", (1, 20), |_| {}).await;
@@ -228,6 +233,7 @@ async fn a_refusal_of_the_account_makes_no_dead_letter() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "ci: needs Python and Node.js"]
 async fn a_mail_that_is_refused_or_put_off_for_three_days_is_a_dead_letter_until_it_is_retried() {
     // Like Amazon SES, this server lacks SMTPUTF8.
     let (app, mut smtp) = open_with(Smtp::start(&["ascii"])).await;
@@ -258,6 +264,7 @@ async fn a_mail_that_is_refused_or_put_off_for_three_days_is_a_dead_letter_until
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "ci: needs Python and Node.js"]
 async fn a_dead_letter_beyond_the_bound_replaces_the_oldest() {
     let (app, _smtp) = open().await;
     let hotel = app.hotel("Sea", (1, 20), |_| {}).await;
@@ -297,6 +304,7 @@ async fn without_a_server_mails_are_files() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "ci: needs Python and Node.js"]
 async fn neither_changes_nor_retries_send_any_number_of_mails_to_an_address() {
     let (app, mut smtp) = open().await;
     let hotel = app.hotel("Sea", (1, 5), |_| {}).await;

@@ -54,6 +54,7 @@ fn setting(name: &str, default: u64) -> u64 {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "ci: needs PostgreSQL"]
 async fn random_sequences_keep_every_satang_in_one_place() {
     let first = setting("HOLDFAST_MONEY_SEED", 1);
     let least = setting("HOLDFAST_MONEY_SEQUENCES", SEQUENCES_DEFAULT);

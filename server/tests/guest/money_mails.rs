@@ -96,6 +96,7 @@ async fn provider_reports(till: &Till, id: &str, kind: Kind, state: State) {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "ci: needs Python and Node.js"]
 async fn a_hotels_change_and_cancellation_say_who_and_why_and_their_refunds_need_no_mail() {
     let mut till = open().await;
     let id = book(&mut till, 11, "tok_ok").await;
@@ -127,6 +128,7 @@ async fn a_hotels_change_and_cancellation_say_who_and_why_and_their_refunds_need
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "ci: needs Python and Node.js"]
 async fn a_partial_capture_a_declined_charge_and_each_entry_by_hand_are_told_once() {
     let mut till = open().await;
     let id = book(&mut till, 20, "tok_partial").await;
@@ -171,6 +173,7 @@ async fn a_partial_capture_a_declined_charge_and_each_entry_by_hand_are_told_onc
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "ci: needs Python and Node.js"]
 async fn goodwill_is_one_mail_and_the_hotel_learns_what_it_has_to_return_itself() {
     let mut till = open().await;
     till.set_deposit(5_000).await;
@@ -203,6 +206,7 @@ async fn goodwill_is_one_mail_and_the_hotel_learns_what_it_has_to_return_itself(
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "ci: needs Python and Node.js"]
 async fn the_balance_after_a_deposit_is_told_when_it_is_charged() {
     let mut till = open().await;
     till.set_deposit(2_500).await;
@@ -219,6 +223,7 @@ async fn the_balance_after_a_deposit_is_told_when_it_is_charged() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "ci: needs Python and Node.js"]
 async fn a_change_during_the_stay_is_mailed_with_its_charge_and_a_check_in_is_not() {
     let mut till = open().await;
     let id = book(&mut till, 10, "tok_ok").await;
@@ -235,6 +240,7 @@ async fn a_change_during_the_stay_is_mailed_with_its_charge_and_a_check_in_is_no
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "ci: needs Python and Node.js"]
 async fn a_no_show_is_mailed_with_its_fee_and_reason() {
     let mut till = open().await;
     till.set_deposit(0).await;
@@ -251,6 +257,7 @@ async fn a_no_show_is_mailed_with_its_fee_and_reason() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "ci: needs Python and Node.js"]
 async fn a_dispute_is_mailed_to_both_and_reaches_only_the_webhook_that_names_payments() {
     let mut till = open().await;
     let (mut payments, mut bookings) = (Receiver::start().await, Receiver::start().await);
@@ -274,6 +281,7 @@ async fn a_dispute_is_mailed_to_both_and_reaches_only_the_webhook_that_names_pay
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "ci: needs Python and Node.js"]
 async fn a_chargeback_reaches_the_hotel_as_events_and_mails_and_is_written_off() {
     let mut till = open().await;
     let id = book(&mut till, 20, "tok_ok").await;
@@ -294,6 +302,7 @@ async fn a_chargeback_reaches_the_hotel_as_events_and_mails_and_is_written_off()
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "ci: needs Python and Node.js"]
 async fn a_refund_at_the_provider_is_mailed_to_the_guest_once() {
     let mut till = open().await;
     let id = book(&mut till, 20, "tok_ok").await;

@@ -190,6 +190,7 @@ async fn refused_requests_take_no_number_and_a_booking_has_sixteen_receipts_at_m
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "ci: needs Python and Node.js"]
 async fn html_and_pdf_say_what_the_receipt_says_in_both_languages() {
     let (app, hotel) = open(None).await;
     name_seller(&app, &hotel, "Seaside Office Ltd").await.expect(200);
@@ -245,6 +246,7 @@ async fn a_replacement_keeps_its_buyer_and_a_tax_id_may_be_grouped() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "ci: needs Python and Node.js"]
 async fn a_guest_gets_a_receipt_in_any_script_and_the_pdf_says_what_it_has_transliterated() {
     let (app, hotel) = open(None).await;
     let guest = app.guest("ann");
@@ -267,6 +269,7 @@ async fn a_guest_gets_a_receipt_in_any_script_and_the_pdf_says_what_it_has_trans
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "ci: needs Python and Node.js"]
 async fn a_long_receipt_continues_on_further_pages() {
     let app = TestNode::open().await;
     let (hotel, desk) = (app.hotel("Sea", (16, 1), |_| {}).await, app.partner("chain"));

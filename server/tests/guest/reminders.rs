@@ -54,6 +54,7 @@ async fn have_one(app: &TestNode, smtp: &mut Smtp, names: &[&str]) {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "ci: needs Python and Node.js"]
 async fn a_guest_is_reminded_once_by_day_at_the_hotel_for_the_dates_that_the_booking_has_now() {
     let mut smtp = Smtp::start(&[]);
     let server = format!("smtp://127.0.0.1:{}", smtp.port);

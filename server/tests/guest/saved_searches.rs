@@ -156,6 +156,7 @@ async fn a_user_keeps_a_bounded_list_of_valid_searches_that_can_be_removed_at_on
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "ci: needs Python and Node.js"]
 async fn a_fall_is_mailed_once_a_day_and_only_to_verified_users_who_still_want_it() {
     let mut market = Market::open().await;
     let ann = market.user("ann@example.com", "th").await.caller;
@@ -194,6 +195,7 @@ async fn a_fall_is_mailed_once_a_day_and_only_to_verified_users_who_still_want_i
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "ci: needs Python and Node.js"]
 async fn one_click_stops_the_mails_and_keeps_the_searches() {
     let mut market = Market::open().await;
     let ann = market.user("ann@example.com", "en").await.caller;
@@ -242,6 +244,7 @@ async fn one_click_stops_the_mails_and_keeps_the_searches() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "ci: needs Python and Node.js"]
 async fn every_kind_of_place_is_watched_and_new_rates_alone_are_no_fall() {
     let mut market = Market::open().await;
     let rates = |usd: &str| format!("Date, USD, THB, \n08 January 2027, {usd}, 40, \n");

@@ -68,6 +68,7 @@ async fn a_locked_user_is_signed_out_and_stays_out_until_an_admin_unlocks_them()
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "ci: needs Python and Node.js"]
 async fn a_returned_hotel_is_submitted_again_and_its_owner_is_mailed_each_decision() {
     let (app, mut smtp) = open().await;
     add_owner(&app, &mut smtp, ANN).await;

@@ -59,6 +59,7 @@ fn states(booking: &Value) -> [&str; 2] {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "ci: needs Python and Node.js"]
 async fn other_libraries_scan_the_code_and_read_the_hotels_payee_or_else_the_marketplaces() {
     let till = open(Some("0105556000009")).await;
     let settings = format!("/v1/hotels/{}/payment-settings", till.hotel.id);
@@ -83,6 +84,7 @@ async fn other_libraries_scan_the_code_and_read_the_hotels_payee_or_else_the_mar
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "ci: needs Python and Node.js"]
 async fn without_a_payee_nothing_is_recorded_and_a_stay_that_costs_nothing_gets_no_code() {
     let till = open(None).await;
     let mut order = till.order(20, json!({"method": "promptpay"})).await;
@@ -122,6 +124,7 @@ async fn without_a_payee_nothing_is_recorded_and_a_stay_that_costs_nothing_gets_
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "ci: needs Python and Node.js"]
 async fn the_rooms_wait_until_the_hotel_or_the_bank_says_paid_and_both_together_count_once() {
     let mut till = open(Some("+66812345678")).await;
     let order = till.order(20, json!({"method": "promptpay"})).await;
@@ -170,6 +173,7 @@ async fn the_rooms_wait_until_the_hotel_or_the_bank_says_paid_and_both_together_
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "ci: needs Python and Node.js"]
 async fn late_money_books_at_the_frozen_price_if_the_rooms_are_free_and_is_refunded_if_not() {
     let mut till = open(Some("+66812345678")).await;
     let (lucky, unlucky) = (ask(&till).await.expect(202), ask(&till).await.expect(202));
@@ -209,6 +213,7 @@ async fn late_money_books_at_the_frozen_price_if_the_rooms_are_free_and_is_refun
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "ci: needs Python and Node.js"]
 async fn a_hold_lists_the_methods_that_can_pay_for_it() {
     let till = open(None).await;
     let methods = async || {
@@ -231,6 +236,7 @@ async fn a_hold_lists_the_methods_that_can_pay_for_it() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "ci: needs Python and Node.js"]
 async fn another_amount_books_nothing_and_a_guest_can_pay_by_card_instead() {
     let till = open(Some("+66812345678")).await;
     let mut order = till.order(20, json!({"method": "promptpay"})).await;
@@ -252,6 +258,7 @@ async fn another_amount_books_nothing_and_a_guest_can_pay_by_card_instead() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "ci: needs Python and Node.js"]
 async fn what_a_guest_owes_stays_listed_when_a_second_transfer_is_returned() {
     let till = open(Some("+66812345678")).await;
     let paid = ask(&till).await.expect(202);
@@ -279,6 +286,7 @@ async fn verified_guest(till: &mut Till) -> Caller {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "ci: needs Python and Node.js"]
 async fn an_erasure_waits_until_the_hotel_has_refunded_each_transfer() {
     let mut till = open(Some("+66812345678")).await;
     let guest = verified_guest(&mut till).await;
@@ -308,6 +316,7 @@ async fn an_erasure_waits_until_the_hotel_has_refunded_each_transfer() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "ci: needs Python and Node.js"]
 async fn a_guest_gets_so_many_codes_a_day_and_an_earlier_one_still_books_its_hold() {
     let till = open(Some("+66812345678")).await;
     let (guest, order) =

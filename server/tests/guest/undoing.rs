@@ -61,6 +61,7 @@ async fn a_step_is_not_undone_while_one_of_its_nights_is_resold() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "ci: needs Python and Node.js"]
 async fn a_card_pays_again_what_an_undone_no_show_has_refunded() {
     let till = open_till().await;
     let id = by_card(&till, 10).await;

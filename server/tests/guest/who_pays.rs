@@ -60,6 +60,7 @@ async fn preview_change(caller: &Caller, id: &str, body: &Value) -> Answer {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "ci: needs Python and Node.js"]
 async fn what_the_hotel_or_the_marketplace_cancels_is_refunded_whatever_the_policy() {
     let till = open_till().await;
     let callers = [(till.app.partner("chain"), "hotel"), (till.app.admin(), "marketplace")];
@@ -81,6 +82,7 @@ async fn what_the_hotel_or_the_marketplace_cancels_is_refunded_whatever_the_poli
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "ci: needs Python and Node.js"]
 async fn after_a_deposit_only_the_guests_own_wish_makes_the_card_pay_the_rest() {
     let till = open_till().await;
     let desk = till.app.partner("chain");
@@ -192,6 +194,7 @@ async fn a_fee_that_has_changed_since_it_was_shown_is_refused_with_the_new_one()
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "ci: needs Python and Node.js"]
 async fn nights_that_the_hotel_takes_away_are_refunded_and_those_that_the_guest_gives_up_are_not() {
     let till = open_till().await;
     let (desk, admin) = (till.app.partner("chain"), till.app.admin());
@@ -249,6 +252,7 @@ async fn a_change_with_a_fee_that_is_not_allowed_changes_nothing() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "ci: needs Python and Node.js"]
 async fn staff_lower_or_waive_the_fee_of_a_no_show() {
     let till = open_till().await;
     let desk = till.app.partner("chain");

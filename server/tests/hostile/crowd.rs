@@ -38,6 +38,7 @@ fn silent(to: std::net::SocketAddr, count: usize) -> Vec<TcpStream> {
 }
 
 #[test]
+#[ignore = "ci: depends on timing"]
 fn silent_connections_past_the_limit_of_descriptors_leave_the_node_and_its_clients_alone() {
     let mut node = Node::with_descriptors(DESCRIPTORS, "");
     let budget = "maximum number of connections, given the limit of open files";
@@ -77,6 +78,7 @@ fn silent_connections_past_the_limit_of_descriptors_leave_the_node_and_its_clien
 }
 
 #[test]
+#[ignore = "ci: depends on timing"]
 fn silent_connections_on_the_operators_listener_do_not_keep_probes_out() {
     let node = Node::start();
     let crowd = silent(node.ops, 3 * holdfast_server::limits::OPS_CONNECTIONS_MAX);
@@ -92,6 +94,7 @@ fn silent_connections_on_the_operators_listener_do_not_keep_probes_out() {
 }
 
 #[test]
+#[ignore = "ci: depends on timing"]
 fn answers_that_nobody_reads_do_not_keep_probes_out() {
     // With this timeout, the node closes no connection because of unread answers.
     let node = Node::with("[http.timeouts]\nstall_ms = 3600000\n");
@@ -118,6 +121,7 @@ fn answers_that_nobody_reads_do_not_keep_probes_out() {
 }
 
 #[test]
+#[ignore = "ci: depends on timing"]
 fn an_address_gets_only_its_share_of_connections_even_on_loopback() {
     let more = "connections_per_address = 100\n";
     let node = Node::with(more);
@@ -145,6 +149,7 @@ fn an_address_gets_only_its_share_of_connections_even_on_loopback() {
 }
 
 #[test]
+#[ignore = "ci: depends on timing"]
 fn the_alarm_of_one_address_names_the_proxies_to_trust() {
     let mut node = Node::start();
     let _crowd = silent(node.http, holdfast_server::http::limits::ADDRESS_ALARM_CONNECTIONS_MIN);

@@ -132,6 +132,7 @@ fn silent_connections(node: &Node, answered: &Answered) {
 }
 
 #[test]
+#[ignore = "ci: depends on timing"]
 fn a_probe_beside_each_flood_is_answered_soon() {
     let mut node = Node::with(SHORT);
     let floods: [(_, Flood); 6] = [

@@ -74,6 +74,7 @@ fn a_refused_body_that_came_with_its_head_leaves_the_connection_open() {
 }
 
 #[test]
+#[ignore = "ci: takes long"]
 fn a_refused_client_cannot_keep_its_connection() {
     let node = Node::start();
     let refused = || {

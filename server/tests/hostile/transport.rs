@@ -145,6 +145,7 @@ fn shake(
 }
 
 #[test]
+#[ignore = "ci: takes long"]
 fn tls_works_with_both_protocols_and_accepts_only_a_valid_new_certificate() {
     let dir = tempfile::tempdir().unwrap();
     let first = renew(dir.path());

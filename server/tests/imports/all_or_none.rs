@@ -79,6 +79,7 @@ async fn a_bad_row_or_a_suspension_leaves_an_all_or_none_file_unwritten() {
 }
 
 #[tokio::test]
+#[ignore = "ci: runs a cluster"]
 async fn an_all_or_none_file_is_written_once_and_at_once_by_the_next_leader() {
     let mut nodes = Nodes::new(3);
     (1..=3).for_each(|node| nodes.start(node));

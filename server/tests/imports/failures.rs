@@ -83,6 +83,7 @@ async fn a_node_that_is_killed_again_and_again_applies_each_line_once() {
 }
 
 #[tokio::test]
+#[ignore = "ci: runs a cluster"]
 async fn a_job_goes_on_without_the_leader_that_received_it() {
     let mut nodes = Nodes::new(3);
     (1..=3).for_each(|node| nodes.start(node));

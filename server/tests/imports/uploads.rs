@@ -82,6 +82,7 @@ async fn without_a_store_a_node_takes_uploads_within_the_quotas() {
 }
 
 #[tokio::test]
+#[ignore = "ci: needs Python and Node.js"]
 async fn with_a_store_files_lie_there_alone_until_they_are_not_needed() {
     let (s3, dir) = (Running::start("s3"), tempfile::tempdir().unwrap());
     let (config, data) = (dir.path().join("node.toml"), dir.path().join("data"));

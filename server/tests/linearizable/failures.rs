@@ -112,6 +112,7 @@ async fn fail(
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 3)]
+#[ignore = "ci: runs a cluster"]
 async fn histories_of_three_nodes_whose_leader_fails_are_linearizable() {
     // Five have every kind of failure.
     let histories = from_environment("HOLDFAST_KILL_HISTORIES").unwrap_or_else(|| sized(5, 8));
@@ -169,6 +170,7 @@ fn a_lie_is_seen(history: &History) {
 /// A node that is cut off has only old state. The checker must catch a client that takes it for the
 /// current state, and a linearizable read must get no answer there.
 #[tokio::test(flavor = "multi_thread", worker_threads = 3)]
+#[ignore = "ci: runs a cluster"]
 async fn plain_reads_from_a_node_that_is_cut_off_are_not_linearizable() {
     let (nodes, ways) = Nodes::behind_relays(3);
     let relays = Relays::start(&ways).await;

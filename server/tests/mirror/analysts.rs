@@ -20,6 +20,7 @@ async fn take_over(rig: &mut Rig, password: &str) {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "ci: needs PostgreSQL"]
 async fn an_analyst_signs_in_and_selects_all_that_is_not_sealed() {
     let mut rig = Rig::start(19).await;
     let rules =

@@ -38,6 +38,7 @@ async fn refusal(rig: &Rig, section: File) -> String {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "ci: needs PostgreSQL"]
 async fn a_server_that_demands_tls_is_reached_or_the_cause_is_named() {
     let mut rig = Rig::empty(20).await;
     rig.found().await;

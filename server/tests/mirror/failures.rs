@@ -5,6 +5,7 @@ use holdfast_testkit::nodes::until;
 use super::rig::{DISCONNECT, Rig, section};
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "ci: needs PostgreSQL"]
 async fn each_change_arrives_once_whatever_interrupts_a_transaction() {
     let mut rig = Rig::start(4).await;
     for interruption in ["slow", "disconnected", "crashed", "runner stopped"] {
@@ -35,6 +36,7 @@ async fn each_change_arrives_once_whatever_interrupts_a_transaction() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "ci: needs PostgreSQL"]
 async fn the_mirror_waits_for_connections_and_for_disk_space() {
     let mut rig = Rig::start(5).await;
     rig.sql("ALTER ROLE holdfast CONNECTION LIMIT 0");
@@ -52,6 +54,7 @@ async fn the_mirror_waits_for_connections_and_for_disk_space() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "ci: needs PostgreSQL"]
 async fn a_runner_that_commits_nothing_and_a_read_only_database_are_not_following() {
     let mut rig = Rig::empty(23).await;
     rig.found().await;
@@ -81,6 +84,7 @@ async fn a_runner_that_commits_nothing_and_a_read_only_database_are_not_followin
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "ci: needs PostgreSQL"]
 async fn an_old_backup_catches_up_and_an_empty_database_is_filled() {
     let mut rig = Rig::start(6).await;
     rig.postgres.run("pg_dump", &["-Fc", "-f", "old.dump", "holdfast"]).unwrap();
@@ -101,6 +105,7 @@ async fn an_old_backup_catches_up_and_an_empty_database_is_filled() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "ci: needs PostgreSQL"]
 async fn two_runners_with_a_broken_lock_write_each_change_once() {
     let mut rig = Rig::start(7).await;
     rig.sql(

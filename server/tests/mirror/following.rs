@@ -12,6 +12,7 @@ const MISCOUNTED: &str = "SELECT count(*) FROM inventory t WHERE sold <> (
     WHERE room_type_id = t.room_type_id AND check_in <= night AND night < sold_until)";
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "ci: needs PostgreSQL"]
 async fn the_mirror_equals_the_engine_after_random_traffic() {
     let mut rig = Rig::start(1).await;
     rig.traffic.has_agent = true;
@@ -47,6 +48,7 @@ async fn the_mirror_equals_the_engine_after_random_traffic() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "ci: needs PostgreSQL"]
 async fn verify_skips_rows_that_change_meanwhile() {
     let mut rig = Rig::start(2).await;
     let mut skipped = 0;
@@ -64,6 +66,7 @@ async fn verify_skips_rows_that_change_meanwhile() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "ci: needs PostgreSQL"]
 async fn the_lag_is_counted_in_changes_and_seconds() {
     let mut rig = Rig::start(3).await;
     rig.pause().await;

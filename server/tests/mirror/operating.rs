@@ -26,6 +26,7 @@ fn verify(nodes: &Nodes, at: u64) {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "ci: needs PostgreSQL"]
 async fn the_rows_say_what_the_api_says_and_name_no_guest() {
     let postgres = Postgres::start();
     let (nodes, hotel) = cluster(1, &postgres.section()).await;
@@ -82,6 +83,7 @@ async fn the_rows_say_what_the_api_says_and_name_no_guest() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "ci: needs PostgreSQL"]
 async fn another_node_takes_over_from_a_runner_that_is_frozen_or_killed() {
     let postgres = Postgres::start();
     let (mut nodes, hotel) = cluster(3, &postgres.section()).await;
@@ -119,6 +121,7 @@ async fn another_node_takes_over_from_a_runner_that_is_frozen_or_killed() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "ci: needs PostgreSQL"]
 async fn tls_needs_a_certificate_that_the_node_trusts() {
     let postgres = Postgres::start();
     let made = rcgen::generate_simple_self_signed(["127.0.0.1".to_owned()]).unwrap();

@@ -38,7 +38,7 @@ impl PgBouncer {
         }
         let log = postgres.dir().join("pgbouncer.log");
         let process = command.arg(file).stderr(fs::File::create(&log).unwrap()).spawn();
-        let process = process.expect("PgBouncer is not installed; `./dev test` installs it");
+        let process = process.expect("PgBouncer is not installed; `./dev ci` installs it");
         let pooler = Self { process, port, log };
         until("PgBouncer listens", async || TcpStream::connect(("127.0.0.1", port)).is_ok()).await;
         pooler
@@ -63,6 +63,7 @@ impl Drop for PgBouncer {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "ci: needs PostgreSQL"]
 async fn transaction_mode_is_named_and_session_mode_works() {
     let mut rig = Rig::empty(22).await;
     rig.found().await;

@@ -27,6 +27,7 @@ use crate::world::ADMIN;
 use crate::world::changes::change;
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "ci: needs PostgreSQL"]
 async fn the_views_equal_the_reports_from_memory_after_random_traffic() {
     let mut rig = Rig::start(15).await;
     let mut unseen = vec![
@@ -53,6 +54,7 @@ async fn the_views_equal_the_reports_from_memory_after_random_traffic() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "ci: needs PostgreSQL"]
 async fn the_views_add_up_to_the_ledgers_however_stays_end() {
     let mut rig = Rig::start(19).await;
     rig.traffic_at_once(1_000).await;
@@ -264,6 +266,7 @@ fn compare_with_pandas(file: Option<OsString>) {
 }
 
 #[test]
+#[ignore = "ci: needs PostgreSQL"]
 fn both_equal_pandas_for_generated_stays() {
     compare_with_pandas(None);
 }

@@ -26,6 +26,7 @@ async fn drop_changes(rig: &Rig) {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "ci: needs PostgreSQL"]
 async fn after_a_gap_the_history_that_the_feed_still_has_is_written() {
     let mut rig = Rig::start(16).await;
     rig.pause().await;
@@ -40,6 +41,7 @@ async fn after_a_gap_the_history_that_the_feed_still_has_is_written() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "ci: needs PostgreSQL"]
 async fn a_resync_behind_a_backlog_loses_no_hold_that_the_engine_has_forgotten() {
     let mut rig = Rig::start(17).await;
     rig.pause().await;
@@ -55,6 +57,7 @@ async fn a_resync_behind_a_backlog_loses_no_hold_that_the_engine_has_forgotten()
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "ci: needs PostgreSQL"]
 async fn past_the_bound_of_the_feed_readers_see_the_old_tables_and_then_the_new() {
     let mut rig = Rig::start(8).await;
     rig.pause().await;
@@ -78,6 +81,7 @@ async fn past_the_bound_of_the_feed_readers_see_the_old_tables_and_then_the_new(
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "ci: needs PostgreSQL"]
 async fn verify_names_differing_rows_and_a_resync_repairs_them() {
     let rig = Rig::start(9).await;
     let cell = rig.sql(
@@ -102,6 +106,7 @@ async fn verify_names_differing_rows_and_a_resync_repairs_them() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "ci: needs PostgreSQL"]
 async fn changes_that_the_engine_has_lost_leave_the_tables() {
     let mut rig = Rig::start(10).await;
     // The restored log is shorter than the lost one, and then longer.
@@ -126,6 +131,7 @@ async fn changes_that_the_engine_has_lost_leave_the_tables() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "ci: needs PostgreSQL"]
 async fn another_deployment_takes_the_schema_only_on_request() {
     let mut rig = Rig::start(11).await;
     rig.pause().await;

@@ -11,6 +11,7 @@ const COLUMNS: &str =
     WHERE relnamespace = 'holdfast'::regnamespace AND relkind IN ('r', 'p', 'v') AND attnum > 0";
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "ci: needs PostgreSQL"]
 async fn everything_has_a_comment_and_reports_read_all_but_what_is_sealed() {
     let rig = Rig::start(12).await;
     let columns = |condition: &str| rig.sql(&format!("{COLUMNS} AND ({condition}) ORDER BY 1"));
@@ -34,6 +35,7 @@ async fn everything_has_a_comment_and_reports_read_all_but_what_is_sealed() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "ci: needs PostgreSQL"]
 async fn no_row_is_sent_to_a_column_of_another_type() {
     let mut rig = Rig::start(13).await;
     // PostgreSQL would take the eight bytes for an instant without a zone, or for a `numeric`.
@@ -51,6 +53,7 @@ async fn no_row_is_sent_to_a_column_of_another_type() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "ci: needs PostgreSQL"]
 async fn a_schema_ahead_is_left_alone_and_one_behind_is_filled_again() {
     let mut rig = Rig::start(14).await;
     rig.sql(
@@ -83,6 +86,7 @@ async fn a_schema_ahead_is_left_alone_and_one_behind_is_filled_again() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "ci: needs PostgreSQL"]
 async fn nothing_is_migrated_while_the_log_has_the_rules_of_an_earlier_build() {
     let mut rig = Rig::empty(18).await;
     rig.resume();

@@ -5,6 +5,10 @@
 # `pdf` reads a PDF, and prints its text. `stripe-types` compares the double with Stripe's SDK.
 # usage: run.sh [python | javascript | pdf | smtp ARGUMENTS... | scan PAYEE | stripe | stripe-types]
 set -euo pipefail
+if [[ -n ${HOLDFAST_TEST_NO_TOOLS:-} ]]; then
+    echo 'mark this test with #[ignore = "ci: needs Python and Node.js"]' >&2
+    exit 1
+fi
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 pins=$(cat "$here/package.json" "$here/requirements.txt" | sha256sum | cut -c1-12)
 tools=${XDG_CACHE_HOME:-$HOME/.cache}/holdfast-dev/receivers-$pins

@@ -151,6 +151,7 @@ async fn an_interrupted_run_continues_where_it_stopped() {
 }
 
 #[test]
+#[ignore = "ci: takes long"]
 fn one_hotels_lines_fit_its_reserved_sequence_numbers() {
     let demo =
         Demo::new(Settings { seed: 3, hotels: 2_000, today: date(2026, 11, 22), nights: 1_100 });

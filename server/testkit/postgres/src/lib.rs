@@ -43,7 +43,9 @@ impl Postgres {
 
     /// The same below `scratch`, with these options of `postgres`.
     pub fn start_in(scratch: &Path, settings: &str) -> Self {
-        let bin = installed().expect("PostgreSQL is not installed; `./dev test` installs it");
+        let is_allowed = std::env::var_os("HOLDFAST_TEST_NO_TOOLS").is_none();
+        assert!(is_allowed, r#"mark this test with #[ignore = "ci: needs PostgreSQL"]"#);
+        let bin = installed().expect("PostgreSQL is not installed; `./dev ci` installs it");
         let dir = tempfile::tempdir_in(scratch).unwrap();
         let account = (dir.path().metadata().unwrap().uid() == 0).then(unprivileged).flatten();
         let port = ports::free_ports(1)[0].port();

@@ -24,6 +24,7 @@ async fn churn(partner: &Client, hotel: &Hotel, to: usize, count: usize) {
 }
 
 #[tokio::test]
+#[ignore = "ci: runs a cluster"]
 async fn listeners_and_partners_go_on_at_other_nodes_without_gap_or_repeat() {
     let mut nodes = Nodes::new(3);
     (1..=3).for_each(|node| nodes.start(node));

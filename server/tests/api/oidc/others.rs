@@ -13,6 +13,7 @@ fn client(issuer: &Running, app: &TestServer, name: &str) -> Client {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "ci: needs Python and Node.js"]
 async fn access_tokens_of_cognito_open_a_hotel_and_search_hold_book_and_cancel() {
     let cognito = Running::start("cognito");
     let said = &cognito.said;
@@ -47,6 +48,7 @@ async fn access_tokens_of_cognito_open_a_hotel_and_search_hold_book_and_cancel()
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "ci: needs Python and Node.js"]
 async fn tokens_of_a_code_flow_share_hotels_by_their_organisation_claim() {
     let provider = Running::start("code_flow");
     let lines = format!(

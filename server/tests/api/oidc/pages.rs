@@ -133,6 +133,7 @@ fn a_client_needs_the_address_of_the_pages() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "ci: needs Python and Node.js"]
 async fn a_guest_signs_in_at_another_provider_and_comes_back_to_their_page() {
     let provider = Running::start("code_flow");
     let issuer = &provider.said["issuer"];

@@ -28,6 +28,7 @@ async fn go_to_stripe(browser: &mut Browser, fields: &[(&str, &str)]) -> (String
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "ci: needs Python and Node.js"]
 async fn a_guest_agrees_to_later_charges_pays_at_stripe_and_comes_back_to_the_booking() {
     let stripe = Stripe::start();
     let dir = Dir::new();

@@ -16,6 +16,7 @@ use crate::api::described;
 use crate::api::test_server::{create, hotel_body};
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "ci: runs a cluster"]
 async fn a_photo_outlives_its_node_and_every_node_gets_an_intact_copy() {
     let mut nodes = Nodes::new(3);
     (1..=3).for_each(|node| nodes.start(node));
@@ -56,6 +57,7 @@ fn admin(words: &[&str], variables: &[(String, String)]) -> String {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "ci: runs a cluster"]
 async fn a_photo_outlives_the_loss_of_everything_and_then_of_each_voter() {
     let dir = tempfile::tempdir().unwrap();
     let [data, old, new] =
@@ -115,6 +117,7 @@ async fn a_photo_outlives_the_loss_of_everything_and_then_of_each_voter() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "ci: needs Python and Node.js"]
 async fn with_a_store_the_leader_checks_time_and_length_and_goes_on_after_a_crash() {
     const CDN: &str = "https://cdn.example.com/p";
     let (s3, dir) = (Running::start("s3"), tempfile::tempdir().unwrap());

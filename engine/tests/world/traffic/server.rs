@@ -1,7 +1,7 @@
 //! Random traffic with every command, in the sequences in which the server sends them.
 //!
-//! It mixes its own requests into those of [`Traffic`], whose stream must not change because stored
-//! logs were made from it. Commands of newer rules are also sent before the switch, to be refused.
+//! It mixes its own requests into those of [`Traffic`]. Commands of newer rules are also sent
+//! before the switch, to be refused.
 
 mod catalogue;
 mod cold;

@@ -49,7 +49,7 @@ impl Page<'_> {
 
     /// Where somebody without an account gets to the booking that they have asked for.
     fn lookup(&self) -> Option<String> {
-        lookup_for(&self.next)
+        lookup_for(self.next)
     }
 
     /// The other of the two pages.

@@ -35,7 +35,11 @@ impl Dir {
 
 impl Drop for Dir {
     fn drop(&mut self) {
-        self.0.disable_cleanup(std::thread::panicking());
+        // A node that loses its files ends the process, and with it all other tests.
+        let mut open = std::fs::read_dir("/proc/self/fd").into_iter().flatten().flatten();
+        let is_in_use =
+            open.any(|fd| fd.path().read_link().is_ok_and(|to| to.starts_with(self.path())));
+        self.0.disable_cleanup(is_in_use || std::thread::panicking());
     }
 }
 

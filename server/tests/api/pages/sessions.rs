@@ -165,4 +165,5 @@ async fn the_link_to_a_booking_is_no_dead_end_where_another_account_is_signed_in
     assert!(shown(&reply).contains("/bookings/find?reference="), "{}", shown(&reply));
     assert_eq!(browser.get("/bookings/find").await.status, 200);
     assert!(!shown(&browser.get("/nowhere").await).contains("/bookings/find?"));
+    app.server.shutdown().await;
 }

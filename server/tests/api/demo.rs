@@ -25,7 +25,7 @@ struct Demo {
 impl Demo {
     fn start(dir: &Dir, http: &str, flags: &[&str]) -> Self {
         let mut command = Command::new(binary());
-        command.args(["demo", "--hotels", "10", "--horizon", "30", "--ops", "127.0.0.1:0"]);
+        command.args(["demo", "--hotels", "10", "--horizon", "45", "--ops", "127.0.0.1:0"]);
         command.args(["--http", http]).args(flags).arg("--data-dir").arg(dir.path());
         let mut process = command.stdout(Stdio::piped()).spawn().unwrap();
         let lines = BufReader::new(process.stdout.take().unwrap()).lines().map(Result::unwrap);

@@ -94,7 +94,7 @@ pub fn run(arguments: &[String]) -> Result<()> {
 }
 
 fn demo(sh: &Shell, arguments: &[String]) -> Result<()> {
-    stages::say("building Holdfast; the first build takes about 13 minutes on two cores");
+    stages::say("building Holdfast; the first build takes about 8 minutes on two cores");
     let binary = cargo::demo_binary(sh)?;
     Err(Command::from(cmd!(sh, "{binary} demo {arguments...}")).exec().into())
 }

@@ -9,6 +9,7 @@ use crate::codec;
 use crate::limits::{HOTELS_CEILING, RATE_PLANS_CEILING, RECORDS_CEILING, ROOM_TYPES_CEILING};
 use crate::refusal::Code;
 use crate::registry::{CAPACITIES, Key, Value};
+use crate::rules::Feature;
 use crate::state::{Bounds, Shared, Writer};
 
 /// One partner may use one in this many of a raised capacity, as of its default. Part of the rules.
@@ -151,7 +152,7 @@ impl Writer {
         };
         match writes {
             [(key, Some(value))] if key.table == CAPACITIES => {
-                self.shared.rules().at_least(2) && is_raise(*key, value)
+                self.shared.has(Feature::Capacities) && is_raise(*key, value)
             }
             _ => writes.iter().all(|(key, _)| key.table != CAPACITIES),
         }
@@ -170,7 +171,7 @@ impl Writer {
     /// Refuses a guest who has no key yet, if there is no room for another.
     pub(crate) fn check_guest(&self, guest: u128) -> Result<(), Code> {
         let keys = &self.shared.guest_keys;
-        let is_full = self.shared.rules().at_least(2) && keys.len() >= self.bounds.guests;
+        let is_full = self.shared.has(Feature::Capacities) && keys.len() >= self.bounds.guests;
         if is_full && !keys.contains(&guest) { Err(Code::CapacityReached) } else { Ok(()) }
     }
 }

@@ -72,7 +72,7 @@ pub use event::Event;
 pub use legacy::StoredBatch;
 pub use outcome::Outcome;
 pub use refusal::{Blocker, Code, Refusal};
-pub use rules::Rules;
+pub use rules::{Feature, Rules};
 pub use state::{Bounds, Reader, Share, Shares, State, Writer};
 pub use verify::Verifier;
 pub use version::{Able, Lacking, Versioned};

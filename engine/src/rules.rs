@@ -1,12 +1,73 @@
 //! Rules: the versions of what apply computes from a command and the state.
 //!
-//! Owns the list of versions and the limits that differ between them. If a later build decides
+//! Owns the versions, their features and the limits that differ. If a later build decides
 //! something differently (a refusal, an order, an amount, a limit), it does so only under a new
 //! version, and decides as before under the earlier ones. **Invariant**: what a log means under a
 //! version never changes.
 
 use crate::limits::{HOLD_EXTENSIONS_MAX, ORGANISATION_SHARE_FACTOR};
 use crate::trial;
+
+/// Something that an older build would decide differently, or could not read. Code asks for a
+/// feature, and never for a version.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Feature {
+    /// A cancellation or change says who asked for it.
+    WhoPays,
+    /// A ledger has corrections and the provider's own refunds, a chargeback is not owed again, and
+    /// a booking with open money is not archived. Mails, events and the mirror tell of these.
+    FullLedger,
+    /// A payment waits for the guest on the provider's page.
+    HostedCheckout,
+    /// Credit notes, and amounts in baht on a tax invoice in another currency.
+    TaxDocuments,
+    /// Answers and ended holds leave memory when there are many ([`crate::cold`]).
+    ColdRecords,
+    /// Old records of the registry move to the archive.
+    ArchivedRecords,
+    /// Operators can raise capacities, and the number of guests has one.
+    Capacities,
+    Agents,
+    /// Guests book without an account.
+    Visitors,
+    /// Undo, paying at the hotel, and bookings with more names or without an address.
+    FrontDesk,
+    /// Clerks and viewers.
+    LimitedRoles,
+    SecondFactor,
+    /// Admins return hotels, and review what approved hotels add.
+    Moderation,
+    /// A change of the catalogue writes records along with it, such as codes and contact details.
+    CatalogueRecords,
+    /// A calendar edit is written only if its nights have not changed.
+    ConditionalEdits,
+    /// Imports take workbooks and instructions, and write all rows or none.
+    StagedImports,
+}
+
+impl Feature {
+    /// The first version that has it.
+    const fn since(self) -> Rules {
+        match self {
+            Self::WhoPays
+            | Self::FullLedger
+            | Self::HostedCheckout
+            | Self::TaxDocuments
+            | Self::ColdRecords
+            | Self::ArchivedRecords
+            | Self::Capacities
+            | Self::Agents
+            | Self::Visitors
+            | Self::FrontDesk
+            | Self::LimitedRoles
+            | Self::SecondFactor
+            | Self::Moderation
+            | Self::CatalogueRecords
+            | Self::ConditionalEdits
+            | Self::StagedImports => Rules(2),
+        }
+    }
+}
 
 /// A version of the rules.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -15,17 +76,15 @@ pub struct Rules(u32);
 impl Rules {
     /// The version of a log that names none.
     pub const BASE: Self = Self(1);
-    /// A cancellation or change says who asked for it, a ledger has more kinds of steps, a
-    /// chargeback is not owed again, and a booking with open money is not archived.
-    pub const WHO_PAYS: Self = Self(2);
+    const NEWEST: Self = Self(2);
     /// As a later build would have it, for the test of an upgrade: a hold can be extended once
     /// more.
-    const NEXT: Self = Self(3);
+    const NEXT: Self = Self(Self::NEWEST.0 + 1);
 
     /// The newest version that this build can apply.
     #[must_use]
     pub fn newest() -> Self {
-        if trial::is_next_format() { Self::NEXT } else { Self::WHO_PAYS }
+        if trial::is_next_format() { Self::NEXT } else { Self::NEWEST }
     }
 
     /// `None` for a version that this build does not have.
@@ -39,27 +98,20 @@ impl Rules {
         self.0
     }
 
-    /// Whether the changes of a version are in force; a rule that has changed asks this.
     #[must_use]
-    pub const fn at_least(self, version: u32) -> bool {
-        self.0 >= version
-    }
-
-    /// Whether answers and ended holds leave memory when there are many ([`crate::cold`]).
-    #[must_use]
-    pub const fn has_cold_records(self) -> bool {
-        self.at_least(Self::WHO_PAYS.0)
+    pub const fn has(self, feature: Feature) -> bool {
+        self.0 >= feature.since().0
     }
 
     /// The factor for an organisation's shares of the keys and the holds in memory.
     #[must_use]
     pub const fn organisation_share_factor(self) -> usize {
-        if self.has_cold_records() { ORGANISATION_SHARE_FACTOR } else { 1 }
+        if self.has(Feature::ColdRecords) { ORGANISATION_SHARE_FACTOR } else { 1 }
     }
 
     /// Times a hold may be extended.
     #[must_use]
     pub fn hold_extensions_max(self) -> u8 {
-        HOLD_EXTENSIONS_MAX + u8::from(trial::is_next_format() && self.at_least(Self::NEXT.0))
+        HOLD_EXTENSIONS_MAX + u8::from(trial::is_next_format() && self == Self::NEXT)
     }
 }

@@ -21,8 +21,8 @@ pub enum Kind {
     Refund,
     /// The guest's bank takes money back.
     Dispute,
-    /// The guest's bank asks about a payment, and takes nothing. This and the later kinds exist from
-    /// [`crate::rules::Rules::WHO_PAYS`] on.
+    /// The guest's bank asks about a payment, and takes nothing. This and the later kinds need
+    /// [`crate::Feature::FullLedger`].
     Inquiry,
     /// A refund that somebody has made at the provider.
     ProviderRefund,

@@ -21,6 +21,7 @@ use crate::limits::{
 use crate::outcome::Outcome;
 use crate::rates::derived;
 use crate::refusal::{Cap, Code};
+use crate::rules::Feature;
 use crate::state::Writer;
 use crate::state::owners::Stock;
 use crate::zone::Zone;
@@ -205,7 +206,7 @@ impl Steps for SetHotelStatus {
         }
         let allowed = match (hotel.status, self.status) {
             (Draft, Pending) => true,
-            (Pending, Draft) => is_admin && writer.shared.rules().at_least(2),
+            (Pending, Draft) => is_admin && writer.shared.has(Feature::Moderation),
             (Pending | Suspended, Live) | (Live | Pending, Suspended) => is_admin,
             _ => false,
         };

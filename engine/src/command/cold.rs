@@ -7,6 +7,7 @@ use crate::hold::Hold;
 use crate::limits::{COLD_KEEP, HOLD_TTL_S_DEFAULT, LINE_QUANTITY_MAX};
 use crate::outcome::Outcome;
 use crate::refusal::Code;
+use crate::rules::Feature;
 use crate::state::Writer;
 use crate::state::owners::Kept;
 
@@ -30,7 +31,7 @@ impl Cold {
     /// Refused as malformed under earlier rules, or with a number out of range.
     pub(crate) fn apply(&self, writer: &mut Writer) -> Outcome {
         match self {
-            _ if !writer.shared.rules().has_cold_records() => Code::Malformed.into(),
+            _ if !writer.shared.has(Feature::ColdRecords) => Code::Malformed.into(),
             Self::Keep(keep) if (1..=COLD_KEEP).contains(keep) => {
                 writer.set_cold_keep(*keep);
                 Outcome::Done

@@ -9,9 +9,10 @@ use crate::booking::cause::{Cause, Fee, Initiator};
 use crate::codec::{Decode, Encode};
 use crate::outcome::Outcome;
 use crate::refusal::Code;
+use crate::rules::Feature;
 use crate::state::Writer;
 
-/// Exists from [`crate::rules::Rules::WHO_PAYS`] on.
+/// Needs [`Feature::WhoPays`].
 #[derive(Debug, Clone, PartialEq, Eq, Encode, Decode)]
 pub struct Decide {
     pub act: Act,
@@ -42,7 +43,7 @@ impl Decide {
     /// may name a fee or another initiator), and price changed without a total: it is not the
     /// expected fee.
     pub(crate) fn run(&self, writer: &mut Writer) -> Outcome {
-        if !writer.shared.knows_who_pays() || !self.cause.is_valid() {
+        if !writer.shared.has(Feature::WhoPays) || !self.cause.is_valid() {
             return Code::Malformed.into();
         }
         let ending = |writer: &Writer, (booking, of_policy): (Arc<Booking>, _)| {

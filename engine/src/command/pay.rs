@@ -17,6 +17,7 @@ use crate::ids::{BookingId, HoldId};
 use crate::limits::{PAYMENT_STEPS_MAX, TRANSFER_WINDOW_S_MAX};
 use crate::outcome::Outcome;
 use crate::refusal::Code;
+use crate::rules::Feature;
 use crate::state::Writer;
 
 /// The server has checked permissions. The tags are part of the log's format: append only.
@@ -94,7 +95,7 @@ impl Steps for RecordStep {
     /// conflict: a gap in the numbers, another kind than the step had, a second capture, a change of
     /// a correction, or a reversal of what cannot be reversed.
     fn validate(&self, writer: &Writer) -> Result<Arc<Booking>, Stop> {
-        let is_known = self.step.kind.is_of_first_rules() || writer.shared.knows_who_pays();
+        let is_known = self.step.kind.is_of_first_rules() || writer.shared.has(Feature::FullLedger);
         if !is_known || !self.step.is_valid() {
             return Err(Code::Malformed.into());
         }

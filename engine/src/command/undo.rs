@@ -11,6 +11,7 @@ use crate::ids::BookingId;
 use crate::limits::NO_SHOW_MS_MAX;
 use crate::outcome::Outcome;
 use crate::refusal::Code;
+use crate::rules::Feature;
 use crate::state::Writer;
 use crate::stay::Stay;
 
@@ -32,7 +33,7 @@ impl Steps for Undo {
     /// version mismatch, too late, too few rooms. Closed nights and restrictions do not count,
     /// because the stay was sold before.
     fn validate(&self, writer: &Writer) -> Result<Self::Valid, Stop> {
-        if !writer.shared.rules().at_least(2) {
+        if !writer.shared.has(Feature::FrontDesk) {
             return Err(Code::Malformed.into());
         }
         let found = writer.booking_of_hotel(self.booking, self.principal);

@@ -14,6 +14,7 @@ use crate::booking::Booking;
 use crate::civil::Night;
 use crate::event::Event;
 use crate::ids::BookingId;
+use crate::rules::Feature;
 
 impl Writer {
     /// Archives at most `max` bookings whose check-out lies `days` or more before the first night
@@ -37,7 +38,7 @@ impl Writer {
             for id in due {
                 // Verification reports an index entry without a booking; here it is skipped.
                 let Some(booking) = self.shared.bookings.get(&id) else { continue };
-                if self.shared.knows_who_pays() && booking.has_open_money() {
+                if self.shared.has(Feature::FullLedger) && booking.has_open_money() {
                     self.check_outs.hold_back(booking.terms.check_out, id);
                     left += 1;
                 } else {

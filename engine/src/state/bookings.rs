@@ -15,6 +15,7 @@ use crate::ids::{BlockId, BookingId, RoomTypeIx};
 use crate::money::Amount;
 use crate::outcome::Outcome;
 use crate::refusal::{Blocker, Code, Layer, Reason, Refusal};
+use crate::rules::Feature;
 use crate::stay::Stay;
 
 impl Writer {
@@ -72,7 +73,7 @@ impl Writer {
 
     /// What remains to be settled if the booking ends now with `fee`.
     pub(crate) fn settlement(&self, booking: &Booking, fee: Amount) -> booking::Settlement {
-        if self.shared.knows_who_pays() {
+        if self.shared.has(Feature::FullLedger) {
             booking.settle(fee, self.now_ms)
         } else {
             booking.settle_by_first_rules(fee, self.now_ms)

@@ -28,6 +28,7 @@ use crate::hold::{self, Hold};
 use crate::ids::HoldId;
 use crate::limits::{COLD_BLOCK_ANSWERS, COLD_KEEP, COLD_PATIENCE, KEY_MS_KEPT, KEY_MS_SURE};
 use crate::outcome::Outcome;
+use crate::rules::Feature;
 use crate::storage::Queue;
 
 /// The writer's part of the cold records.
@@ -141,18 +142,18 @@ impl Writer {
 
     /// Stores the answer to a new key, in the bulk lane if its organisation has very many.
     pub(super) fn store_answer(&mut self, key: u128, stored: Stored) {
-        self.shared.note_answer(stored.at_ms, !self.shared.rules().at_least(2));
+        self.shared.note_answer(stored.at_ms, !self.shared.has(Feature::ColdRecords));
         let is_bulk = Idempotency::owner_of(key).is_some_and(|owner| {
             !owner.is_guest() && self.owners.count(owner, Kept::Keys) >= self.cooling.keep / 2
         });
-        let is_bulk = is_bulk && self.shared.rules().has_cold_records();
+        let is_bulk = is_bulk && self.shared.has(Feature::ColdRecords);
         let queue = if is_bulk { &mut self.cooling.bulk_keys } else { &mut self.keys };
         queue.store(&self.shared.keys, &mut self.owners, key, stored);
     }
 
     /// Ends an entry with this many commands. It moves at least twice as much as they can add.
     pub(super) fn cool(&mut self, commands: usize) {
-        if !self.shared.rules().has_cold_records() {
+        if !self.shared.has(Feature::ColdRecords) {
             return;
         }
         for _ in 0..=2 * commands / self.cooling.block_answers() {

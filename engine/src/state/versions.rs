@@ -10,7 +10,7 @@ use super::{Shared, Writer};
 use crate::catalogue::Hotel;
 use crate::encoding::Encoding;
 use crate::hold::Terms;
-use crate::rules::Rules;
+use crate::rules::{Feature, Rules};
 use crate::sync::{AtomicU32, lock};
 use crate::version::{Able, Lacking, Versioned};
 use crate::zone::{Edition, Editions, Zone};
@@ -84,10 +84,10 @@ impl Shared {
         Rules::of(self.version(Versioned::Rules)).unwrap_or(Rules::BASE)
     }
 
-    /// Whether [`Rules::WHO_PAYS`] is in force.
+    /// Whether the log has enabled a feature, so that every member knows it.
     #[must_use]
-    pub fn knows_who_pays(&self) -> bool {
-        self.rules() >= Rules::WHO_PAYS
+    pub fn has(&self, feature: Feature) -> bool {
+        self.rules().has(feature)
     }
 }
 

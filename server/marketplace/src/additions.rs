@@ -11,6 +11,7 @@ use holdfast_api_types::page::{Page, Paging, cut};
 use holdfast_api_types::photo::{Photo, PhotoId, PhotoView};
 use holdfast_api_types::principal::Principal;
 use holdfast_api_types::text::Text;
+use holdfast_engine::Feature;
 use holdfast_engine::Idempotency;
 use holdfast_engine::catalogue::Hotel;
 use holdfast_engine::command::{Along, Withhold};
@@ -51,7 +52,7 @@ impl Marketplace {
         reason: Option<String>,
         key: Idempotency,
     ) -> Result<Done<AdditionView>, Error> {
-        self.check_upgraded()?;
+        self.require(Feature::Moderation)?;
         let by = self.on_behalf_of(caller);
         let (view, hotel) = self.addition(caller, id).ok_or(Thing::Addition)?;
         let applied = by.transact(Some(key), |transaction| {

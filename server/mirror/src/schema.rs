@@ -2,6 +2,7 @@
 //!
 //! **Invariant:** nothing is written to a schema that a later build has migrated.
 
+use holdfast_engine::Feature;
 use postgres_protocol::password::scram_sha_256;
 use refinery::error::Kind;
 use refinery::{Migration, Runner};
@@ -24,7 +25,7 @@ impl Mirror {
     /// Whether every member knows all migrations. A build that lacks one could never write the
     /// schema again, so until then the mirror is left to the nodes that are not upgraded.
     pub(crate) fn may_migrate(&self) -> bool {
-        self.node.reader().knows_who_pays()
+        self.node.reader().has(Feature::FullLedger)
     }
 }
 

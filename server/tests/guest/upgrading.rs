@@ -1,5 +1,6 @@
 //! What works, and what has to wait, while the log of a cluster still has the first rules.
 
+use holdfast_engine::Feature;
 use holdfast_server::client::Request;
 use holdfast_testkit::receiver::Receiver;
 use http::Method;
@@ -14,7 +15,7 @@ use crate::guest::who_pays::{amounts, cancel};
 async fn under_the_first_rules_a_guest_cancels_and_what_needs_the_second_waits_for_them() {
     let app = TestNode::open_upgrading().await;
     let hotel = app.hotel("Patient", (1, 9), |_| {}).await;
-    assert!(!app.state.reader().knows_who_pays());
+    assert!(!app.state.reader().has(Feature::WhoPays));
     let (guest, desk) = (app.guest("ann"), app.partner("chain"));
     let stay = hotel.hold("2027-01-12", "2027-01-14", 1);
     let (own, id) = (guest.books("own", &stay).await.id(), guest.books("other", &stay).await.id());

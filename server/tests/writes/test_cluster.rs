@@ -11,7 +11,7 @@ use std::time::Duration;
 use holdfast_engine::command::Genesis;
 use holdfast_engine::command::genesis::Quota;
 use holdfast_engine::limits::HORIZON_NIGHTS_DEFAULT;
-use holdfast_engine::{Command, Verb};
+use holdfast_engine::{Command, Feature, Verb};
 use holdfast_marketplace::audit::{Audit, Options as AuditOptions};
 use holdfast_marketplace::jobs::{Job, Runner};
 use holdfast_replication::{Cluster, DrivenTime, Node, Options, Timers};
@@ -133,7 +133,7 @@ impl TestCluster {
             // There may be no leader yet.
             let _ = node.submit(Command::plain(Verb::Genesis(genesis)), None).await;
         }
-        while !node.reader().knows_who_pays() {
+        while !node.reader().has(Feature::WhoPays) {
             for running in self.nodes.values() {
                 running.state.node().raise_versions().await;
             }

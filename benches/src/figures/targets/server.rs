@@ -8,6 +8,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use anyhow::{Context, anyhow, ensure};
+use holdfast_engine::Feature;
 use holdfast_server::auth::{Keys, Role};
 use holdfast_server::config::Config;
 use holdfast_server::data_dir::{peek_operator, peek_signing};
@@ -62,7 +63,7 @@ impl Accounts {
         tokio::runtime::Runtime::new()?.block_on(async {
             let server = serve::start(config, None).await?;
             let give_up = now() + START_WITHIN;
-            while !server.state().app.reader().rules().at_least(2) {
+            while !server.state().app.reader().has(Feature::ColdRecords) {
                 ensure!(now() < give_up, "the log did not switch to this build's rules");
                 tokio::time::sleep(LOOK).await;
             }

@@ -12,6 +12,7 @@ use crate::ids::{HotelIx, PartnerId};
 use crate::outcome::Outcome;
 use crate::refusal::Code;
 use crate::registry::{Key, Value};
+use crate::rules::Feature;
 use crate::state::{Reader, Writer};
 
 /// The tags are part of the log's format: append only. Where a hotel is not as the server read it,
@@ -72,20 +73,28 @@ pub enum Along {
 }
 
 impl Along {
-    /// Changes nothing if the outcome is a refusal.
-    pub(super) fn run(&self, writer: &mut Writer) -> Outcome {
+    /// What the log must have enabled.
+    const fn feature(&self) -> Option<Feature> {
         match self {
             Self::AddRoomType(_)
             | Self::ChangeRoomType(_)
             | Self::AddRatePlan(_)
             | Self::ChangeRatePlan(_)
-            | Self::AddHotel(_)
-            | Self::Withhold(_)
-            | Self::Archive(_)
-                if !writer.shared.rules().at_least(2) =>
-            {
-                Code::Malformed.into()
-            }
+            | Self::AddHotel(_) => Some(Feature::CatalogueRecords),
+            Self::Withhold(_) => Some(Feature::Moderation),
+            Self::Archive(_) => Some(Feature::ArchivedRecords),
+            Self::AllotIfUnchanged { .. } => Some(Feature::ConditionalEdits),
+            Self::AllotStaged(_) => Some(Feature::StagedImports),
+            _ => None,
+        }
+    }
+
+    /// Changes nothing if the outcome is a refusal.
+    pub(super) fn run(&self, writer: &mut Writer) -> Outcome {
+        if self.feature().is_some_and(|feature| !writer.shared.has(feature)) {
+            return Code::Malformed.into();
+        }
+        match self {
             Self::AddRoomType(add) => add.run(writer),
             Self::ChangeRoomType(change) => change.run(writer),
             Self::AddRatePlan(add) => add.run(writer),
@@ -145,7 +154,7 @@ fn allot_and_record(writer: &mut Writer, allot: &Allot, key: Key) -> Outcome {
 
 fn allot_if_unchanged(writer: &mut Writer, allot: &Allot, checksum: u64) -> Outcome {
     let reader = Reader { shared: Arc::clone(&writer.shared) };
-    if !reader.rules().at_least(2) || !allot.fits() {
+    if !allot.fits() {
         return Code::Malformed.into();
     }
     if reader.ari_checksum(&allot.lines) != checksum {

@@ -76,7 +76,7 @@ impl AllotStaged {
     }
 
     fn read_parts(&self, writer: &Writer) -> Result<Vec<Allot>, Code> {
-        if !writer.shared.rules().at_least(2) || self.parts.len() > TRANSACTION_ITEMS_MAX {
+        if self.parts.len() > TRANSACTION_ITEMS_MAX {
             return Err(Code::Malformed);
         }
         let registry = writer.shared.registry();

@@ -16,7 +16,7 @@ use holdfast_engine::limits::TRANSFER_WINDOW_S_MAX;
 use holdfast_engine::money::Amount;
 use holdfast_engine::registry::{Key, Value};
 use holdfast_engine::stay::StayRequest;
-use holdfast_engine::{Outcome, Rules, Verb};
+use holdfast_engine::{Feature, Outcome, Verb};
 
 use super::{Client, Ended};
 use crate::sim::hotel::{self, ADMIN};
@@ -220,7 +220,7 @@ impl Client {
     /// Asks one node, which may lag.
     fn has_who_pays_rules(&mut self) -> bool {
         let asked = self.any_process();
-        asked.is_some_and(|(_, process)| process.node.reader().rules() >= Rules::WHO_PAYS)
+        asked.is_some_and(|(_, process)| process.node.reader().has(Feature::WhoPays))
     }
 }
 

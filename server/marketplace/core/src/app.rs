@@ -13,7 +13,9 @@ use holdfast_engine::civil::LogTimeMs;
 use holdfast_engine::hold::Terms;
 use holdfast_engine::ids::{self, HotelId};
 use holdfast_engine::zone::{self, Zone};
-use holdfast_engine::{Command, Night, Outcome, Principal as EnginePrincipal, Reader, Ticket};
+use holdfast_engine::{
+    Command, Feature, Night, Outcome, Principal as EnginePrincipal, Reader, Ticket,
+};
 use holdfast_replication::{Node, ReadIndex, SubmitError};
 use tokio::time::timeout;
 
@@ -111,13 +113,9 @@ impl App {
         self.0.holds_back.get() == Some(&true)
     }
 
-    /// Refuses what a node with the first rules could not apply or read, while one may be a member.
-    pub fn check_upgraded(&self) -> Result<(), Error> {
-        self.reader()
-            .rules()
-            .at_least(2)
-            .then_some(())
-            .ok_or(Error::Unavailable(Unavailable::Upgrading))
+    /// Refuses what needs a feature that some member may still lack.
+    pub fn require(&self, feature: Feature) -> Result<(), Error> {
+        self.reader().has(feature).then_some(()).ok_or(Error::Unavailable(Unavailable::Upgrading))
     }
 
     /// What this principal can do.

@@ -4,6 +4,7 @@
 
 use bincode::{Decode, Encode};
 use holdfast_api_types::error::Error;
+use holdfast_engine::Feature;
 pub use holdfast_engine::capacity::Capacity;
 use holdfast_engine::limits::{
     BOOKINGS_MAX, GUESTS_MAX, HOTELS_MAX, OVERLAY_NIGHTS_MAX, RATE_PLANS_MAX, REFERENCES_MAX,
@@ -81,7 +82,7 @@ impl App {
 
     async fn raise_capacities(self, wanted: Vec<(Capacity, u32)>) {
         for (capacity, to) in wanted {
-            if self.reader().rules().at_least(2) && self.capacity(capacity) < to as usize {
+            if self.reader().has(Feature::Capacities) && self.capacity(capacity) < to as usize {
                 let raise = self.transact(|transaction| {
                     transaction.put(capacity.id(), &Raised(to));
                     Ok::<_, Error>(())

@@ -11,6 +11,7 @@ use holdfast_api_types::error::Unavailable;
 use holdfast_api_types::error::permission::PermissionError;
 use holdfast_api_types::organisation::Status;
 use holdfast_api_types::principal::{Credential, Principal, Role, Scope};
+use holdfast_engine::Feature;
 use http::Method;
 
 pub use self::operations::Operation;
@@ -176,7 +177,7 @@ impl Operation {
     ) -> Result<(), Error> {
         self.check(app, caller, has_external_issuer).map_err(Error::Permission)?;
         let is_agent = caller.is_some_and(|it| it.role == Role::Agent);
-        if is_agent && !app.reader().rules().at_least(2) && self.is_write_of_agents() {
+        if is_agent && !app.reader().has(Feature::Agents) && self.is_write_of_agents() {
             return Err(Error::Unavailable(Unavailable::Upgrading));
         }
         let pending = caller.filter(|it| self.restriction(app, it) == Some(Status::Pending));

@@ -5,11 +5,12 @@
 //! hash of a key.
 
 use holdfast_api_types::agent_key::{AgentKeyDraft, AgentKeyView};
+use holdfast_api_types::error::Thing;
 use holdfast_api_types::error::account::TokenRefusal;
-use holdfast_api_types::error::{Thing, Unavailable};
 use holdfast_api_types::instant;
 use holdfast_api_types::page::{Page, Paging, cut};
 use holdfast_api_types::principal::{Credential, Principal, Role, Scope, api_key_id, user_of};
+use holdfast_engine::Feature;
 use holdfast_engine::Idempotency;
 use holdfast_engine::civil::LogTimeMs;
 use holdfast_engine::codec::{Decode, Encode};
@@ -73,9 +74,7 @@ impl Identity {
         draft: &AgentKeyDraft,
         key: Option<Idempotency>,
     ) -> Result<Done<AgentKeyView>, Error> {
-        if !self.app.reader().rules().at_least(2) {
-            return Err(Error::Unavailable(Unavailable::Upgrading));
-        }
+        self.app.require(Feature::Agents)?;
         let text = |id: ApiKeyId, salt| Purpose::ApiKey.make(self.app.sealer(), id.0, 0, salt);
         let applied = self.app.on_behalf_of(admin).transact(key, |transaction| {
             let now = self.app.now_ms();

@@ -9,6 +9,7 @@ use holdfast_api_types::check::Check;
 use holdfast_api_types::error::Thing;
 use holdfast_api_types::organisation::{MemberBody, MemberView, Rank};
 use holdfast_api_types::principal::Principal;
+use holdfast_engine::Feature;
 use holdfast_engine::ids::UserId;
 use holdfast_engine::registry::Note;
 
@@ -33,7 +34,7 @@ impl Identity {
         assignment: Option<&Assignment>,
     ) -> Result<(), Error> {
         let Some(assignment) = assignment else { return Ok(()) };
-        self.app.check_upgraded()?;
+        self.app.require(Feature::LimitedRoles)?;
         for hotel in &assignment.hotels {
             self.app.on_behalf_of(caller).own_hotel(*hotel)?;
         }

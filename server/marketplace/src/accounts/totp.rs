@@ -8,6 +8,7 @@ use holdfast_api_types::account::Password;
 use holdfast_api_types::principal::Principal;
 use holdfast_api_types::totp::TotpView;
 use holdfast_api_types::typed::plain;
+use holdfast_engine::Feature;
 use holdfast_engine::civil::LogTimeMs;
 use holdfast_engine::codec::{Decode, Encode};
 use holdfast_engine::ids::UserId;
@@ -63,7 +64,7 @@ impl Identity {
         password: &Password,
         from: Network,
     ) -> Result<Done<TotpView>, Error> {
-        self.app.check_upgraded()?;
+        self.app.require(Feature::SecondFactor)?;
         let address = self.user(caller.user)?.address;
         let claim = Claim { address, password, from, factor: Factor::SignedIn };
         let begun = self.with_password(claim, |transaction, user| {

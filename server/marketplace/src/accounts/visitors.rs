@@ -9,7 +9,7 @@ use holdfast_api_types::principal::{Credential, Principal, Role};
 use holdfast_api_types::visitor::VisitorView;
 use holdfast_engine::booking::Booking;
 use holdfast_engine::ids::{BookingId, UserId};
-use holdfast_engine::{Principal as Booker, codec, visitor};
+use holdfast_engine::{Feature, Principal as Booker, codec, visitor};
 
 use crate::Error;
 use crate::accounts::limits::VISIT_MS;
@@ -21,7 +21,7 @@ use crate::accounts::{AccountError, Identity, Network};
 impl Identity {
     /// Begins a session without an account. Nobody else may be able to guess `random`.
     pub fn begin_visit(&self, from: Network, random: u128) -> Result<VisitorView, Error> {
-        self.app.check_upgraded()?;
+        self.app.require(Feature::Visitors)?;
         let until_ms = self.app.now_ms() + VISIT_MS;
         let id = visitor::id(from.0, random);
         Ok(VisitorView {

@@ -15,7 +15,7 @@ use holdfast_api_types::principal::Principal;
 use holdfast_api_types::problem::Problem;
 use holdfast_engine::catalogue::Hotel;
 use holdfast_engine::ids::{ImportId, PartnerId, UploadId};
-use holdfast_engine::{Idempotency, codec};
+use holdfast_engine::{Feature, Idempotency, codec};
 use tokio::time::timeout;
 
 use crate::idempotency::Begun;
@@ -181,7 +181,7 @@ impl Imports {
         // An older node would ignore the instructions, and read a workbook as text.
         let has_instructions = !request.instructions.is_default();
         if (has_instructions || holdfast_workbooks::is_workbook(&received.start))
-            && !self.app.reader().rules().at_least(2)
+            && !self.app.reader().has(Feature::StagedImports)
         {
             return Err(Error::Unavailable(Unavailable::Upgrading));
         }

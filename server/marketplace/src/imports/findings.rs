@@ -10,6 +10,7 @@ use holdfast_api_types::ari::format::{Choices, Context, Format, Options, Survey,
 use holdfast_api_types::import::Understood;
 use holdfast_api_types::position::position_text;
 use holdfast_api_types::typed::{folded, is_date};
+use holdfast_engine::Feature;
 use holdfast_engine::catalogue::Hotel;
 use serde::{Deserialize, Serialize};
 
@@ -93,7 +94,7 @@ impl Circumstances {
         let today = hotel.zone.night_at(app.now_ms());
         let mut cells = hotel.room_types.iter().flat_map(|ix| reader.cells(*ix, today, end));
         Ok(Self {
-            is_line_by_line: !reader.rules().at_least(2),
+            is_line_by_line: !reader.has(Feature::StagedImports),
             today: today.0,
             is_unsold: cells.all(|(_, cell)| cell.promised() == 0),
             index,

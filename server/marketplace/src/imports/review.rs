@@ -13,6 +13,7 @@ use holdfast_api_types::error::import::ImportError;
 use holdfast_api_types::import::{ColumnMeaning, FileType};
 use holdfast_api_types::language::Language;
 use holdfast_api_types::principal::Principal;
+use holdfast_engine::Feature;
 use holdfast_engine::Idempotency;
 use holdfast_engine::catalogue::Hotel;
 use holdfast_engine::codec::encode;
@@ -135,7 +136,8 @@ impl Imports {
         // Before rules 2, a file whose dry run has rejected nothing is written row by row.
         let tried = self.view(&request.caller, shown.job).await?.counts;
         let is_clean = tried.complete && tried.rejected == 0;
-        let is_all_or_none = is_all_or_none && (self.app.reader().rules().at_least(2) || !is_clean);
+        let is_all_or_none =
+            is_all_or_none && (self.app.reader().has(Feature::StagedImports) || !is_clean);
         let purpose = Purpose::Import { is_all_or_none };
         Ok(Verdict::Queued(self.queue_and_wait(request, shown.upload, choices, purpose).await?))
     }
@@ -214,7 +216,7 @@ impl Imports {
         };
         let mut instructions = Instructions::new(choices, is_all_or_none);
         // People take days to edit a file, and the dry run shows them what it would change.
-        instructions.leaves_out_passed = self.app.reader().rules().at_least(2);
+        instructions.leaves_out_passed = self.app.reader().has(Feature::StagedImports);
         let import = ImportRequest {
             principal: caller,
             hotel,

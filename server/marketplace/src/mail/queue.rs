@@ -5,6 +5,7 @@
 
 use std::convert::Infallible;
 
+use holdfast_engine::Feature;
 use holdfast_engine::catalogue::Hotel;
 use holdfast_engine::ids::UserId;
 use holdfast_engine::search::Filters;
@@ -160,7 +161,7 @@ impl Mailer {
             contents.extend(self.contents_at(&hotel, &change.what));
         }
         // Any node may lead next, and has to read them.
-        if !self.app.reader().knows_who_pays() {
+        if !self.app.reader().has(Feature::FullLedger) {
             contents.retain(Content::is_of_first_rules);
         }
         contents

@@ -11,6 +11,7 @@ use holdfast_api_types::booking::BookingView;
 use holdfast_api_types::booking::spoken::{self, Spoken};
 use holdfast_api_types::language::Language;
 use holdfast_api_types::page::{Page, Paging, cut, search_text};
+use holdfast_engine::Feature;
 use holdfast_engine::booking::Booking;
 use holdfast_engine::ids::BookingId;
 use holdfast_engine::lookup::Lookup;
@@ -33,7 +34,7 @@ impl Privacy {
         language: Language,
         from: Network,
     ) -> Result<(), Error> {
-        self.app.check_upgraded()?;
+        self.app.require(Feature::Visitors)?;
         if self.identity.admit_lookup(&reference, email, from).await? {
             let addresses = self.app.sealer().guest_digests(email);
             tokio::spawn(self.clone().mail_if_found(reference, addresses, language));

@@ -9,6 +9,7 @@ use std::collections::BTreeSet;
 
 use holdfast_api_types::receipt::ReceiptId;
 use holdfast_engine::Event;
+use holdfast_engine::Feature;
 use holdfast_engine::ids::BookingId;
 use holdfast_replication::Follower;
 use tokio::time::sleep;
@@ -69,7 +70,7 @@ impl CreditNotes {
         let mut scanned = None;
         let mut failed = BTreeSet::new();
         let mut retry_at = clock::timer();
-        while app.node().leads() && app.reader().knows_who_pays() {
+        while app.node().leads() && app.reader().has(Feature::TaxDocuments) {
             let changes = self.0.take();
             if changes.is_none() {
                 is_scanning = true;

@@ -2,9 +2,10 @@
 //!
 //! **Invariant:** no credit note stays valid when its receipt is void.
 
+use holdfast_api_types::error::Thing;
 use holdfast_api_types::error::receipt::ReceiptError;
-use holdfast_api_types::error::{Thing, Unavailable};
 use holdfast_api_types::receipt::{Buyer, HEAD_OFFICE, Reason, ReceiptId, ReceiptView};
+use holdfast_engine::Feature;
 use holdfast_engine::Idempotency;
 use holdfast_engine::booking::{Booking, Sealed};
 use holdfast_engine::catalogue::Hotel;
@@ -165,9 +166,7 @@ impl Receipts<'_> {
     /// By the current reference rates.
     fn in_baht(self, currency: Currency, parts: &Parts) -> Result<Baht, Error> {
         // A node of an earlier build would show the tax invoice without them.
-        if !self.app.reader().knows_who_pays() {
-            return Err(Error::Unavailable(Unavailable::Upgrading));
-        }
+        self.app.require(Feature::TaxDocuments)?;
         let rates = self.app.fx_rates()?;
         let conversion =
             rates.conversion(currency, Currency::THB).ok_or(ReceiptError::NoBahtRate)?;

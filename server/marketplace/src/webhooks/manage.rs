@@ -12,6 +12,7 @@ use holdfast_api_types::principal::Principal;
 use holdfast_api_types::webhook::{
     Amendment, DeliveryId, DeliveryView, Draft, QueuedView, Status, Url, WebhookId, WebhookView,
 };
+use holdfast_engine::Feature;
 use holdfast_engine::Idempotency;
 use holdfast_engine::civil::LogTimeMs;
 use holdfast_engine::ids::UserId;
@@ -219,7 +220,7 @@ impl Webhooks {
     /// A leader that knows only the first rules would skip the events of payments.
     fn check_known(&self, types: &[String]) -> Result<(), Error> {
         let names_payments = types.iter().any(|name| name.starts_with("payment."));
-        if names_payments && !self.app.reader().knows_who_pays() {
+        if names_payments && !self.app.reader().has(Feature::FullLedger) {
             return Err(Error::Unavailable(Unavailable::Upgrading));
         }
         Ok(())

@@ -9,7 +9,7 @@ use holdfast_engine::booking::Booking;
 use holdfast_engine::booking::cause::{Cause, Fee, Initiator, Reason};
 use holdfast_engine::command::{Act, Decide};
 use holdfast_engine::money::{Amount, Currency};
-use holdfast_engine::{Code, Principal, Verb};
+use holdfast_engine::{Code, Feature, Principal, Verb};
 
 use super::Visible;
 use crate::app::{App, OnBehalfOf};
@@ -92,7 +92,7 @@ impl App {
         fee: Option<Fee>,
         currency: Currency,
     ) -> Result<Verb, Error> {
-        if self.reader().knows_who_pays() {
+        if self.reader().has(Feature::WhoPays) {
             fee.map_or(Ok(()), |fee| check_not_raised(&cause, fee, currency))?;
             return Ok(Verb::Decide(Box::new(Decide { act, cause })));
         }

@@ -11,7 +11,7 @@ use holdfast_engine::command::{Act, CheckIn, CheckOut, NoShow, Undo};
 use holdfast_engine::ids::BookingId;
 use holdfast_engine::limits::NO_SHOW_MS_MAX;
 use holdfast_engine::money::Amount;
-use holdfast_engine::{Code, Command, Idempotency, Verb};
+use holdfast_engine::{Code, Command, Feature, Idempotency, Verb};
 
 use super::{Visible, changed};
 use crate::app::{App, Done, OnBehalfOf};
@@ -68,7 +68,7 @@ impl OnBehalfOf<'_> {
         version: Option<u32>,
         key: Idempotency,
     ) -> Result<Done<Arc<Booking>>, Error> {
-        self.app.check_upgraded()?;
+        self.app.require(Feature::FrontDesk)?;
         let principal = self.acting();
         let verb = |found: &Visible| match self.app.personal_of(&found.booking) {
             Some(_) => Ok(Verb::Undo(Undo { booking, principal, version })),

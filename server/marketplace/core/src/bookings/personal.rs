@@ -7,6 +7,7 @@
 use holdfast_api_types::booking::draft::Personal;
 use holdfast_api_types::error::Error;
 use holdfast_api_types::problem::Problem;
+use holdfast_engine::Feature;
 use holdfast_engine::booking::{Booking, Sealed, WrappedKey};
 use holdfast_engine::codec;
 use holdfast_engine::ids::BookingId;
@@ -32,7 +33,11 @@ impl OnBehalfOf<'_> {
         if !has_address && !self.acting().is_staff() {
             return Err(address_missing());
         }
-        if has_address && personal.extras.is_empty() { Ok(()) } else { self.app.check_upgraded() }
+        if has_address && personal.extras.is_empty() {
+            Ok(())
+        } else {
+            self.app.require(Feature::FrontDesk)
+        }
     }
 }
 

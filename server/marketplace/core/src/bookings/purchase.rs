@@ -23,7 +23,7 @@ use holdfast_engine::command::{BeginPayment, Confirm, DeclinePayment};
 use holdfast_engine::hold::{Confirming, Hold, Status, Terms};
 use holdfast_engine::ids::{BookingId, HoldId};
 use holdfast_engine::money::Amount;
-use holdfast_engine::{Code, Command, Idempotency, Outcome, Verb};
+use holdfast_engine::{Code, Command, Feature, Idempotency, Outcome, Verb};
 
 pub use self::batch::purchase_all;
 use crate::app::{Applied, Done, OnBehalfOf, unexpected};
@@ -232,7 +232,7 @@ impl Purchase<'_> {
         self.by.check_personal(&self.draft.personal)?;
         if method == AT_HOTEL {
             Access::Managers.check(Some(self.by.principal)).map_err(Error::Permission)?;
-            return self.by.app.check_upgraded().map(|()| Method::AtHotel);
+            return self.by.app.require(Feature::FrontDesk).map(|()| Method::AtHotel);
         }
         let all = self.by.app.payments();
         match (all.provider(method), all.promptpay()) {

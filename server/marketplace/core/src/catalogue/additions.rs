@@ -5,6 +5,7 @@
 //! from then on if the deployment holds additions back.
 
 use holdfast_api_types::moderation::{AdditionId, Review};
+use holdfast_engine::Feature;
 use holdfast_engine::catalogue::{Hotel, HotelStatus};
 use holdfast_engine::codec::{Decode, Encode};
 use holdfast_engine::ids::RoomTypeId;
@@ -53,7 +54,7 @@ impl App {
     /// What a hotel has before its approval is reviewed with the hotel.
     fn reviews_additions_of(&self, hotel: &Hotel) -> bool {
         matches!(hotel.status, HotelStatus::Live | HotelStatus::Suspended)
-            && self.check_upgraded().is_ok()
+            && self.reader().has(Feature::Moderation)
     }
 
     /// Puts something new into the queue. A new room type has no offers yet to take out.

@@ -10,6 +10,7 @@ use std::sync::Arc;
 use holdfast_api_types::ari::format::{Hotels, name_key};
 use holdfast_api_types::check::Check;
 use holdfast_api_types::error::{Error, Unavailable};
+use holdfast_engine::Feature;
 use holdfast_engine::catalogue::{Hotel, RatePlan, RoomType};
 use holdfast_engine::codec::{Decode, Encode};
 use holdfast_engine::ids::{HotelId, PartnerId, RatePlanId, RoomTypeId};
@@ -86,7 +87,7 @@ impl App {
         code: Option<&'a str>,
     ) -> Result<Option<&'a str>, Error> {
         match code.map(str::trim) {
-            code if self.reader().rules().at_least(2) => Ok(code),
+            code if self.reader().has(Feature::CatalogueRecords) => Ok(code),
             None | Some("") => Ok(None),
             Some(_) => Err(Error::Unavailable(Unavailable::Upgrading)),
         }

@@ -4,6 +4,7 @@
 use holdfast_api_types::contact::Contact;
 use holdfast_api_types::error::Error;
 use holdfast_api_types::hotel::HotelBody;
+use holdfast_engine::Feature;
 use holdfast_engine::catalogue::Hotel;
 use holdfast_engine::ids::HotelId;
 
@@ -33,7 +34,7 @@ impl App {
         let before: Contact = transaction.get(hotel.0)?.unwrap_or_default();
         let contact = body.contact(before.clone())?;
         if contact != before {
-            self.check_upgraded()?;
+            self.require(Feature::CatalogueRecords)?;
             transaction.put(hotel.0, &contact);
         }
         Ok(())

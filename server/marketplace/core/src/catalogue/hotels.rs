@@ -13,7 +13,7 @@ use holdfast_engine::codec::{Decode, Encode};
 use holdfast_engine::command::{AddHotel, Along, ChangeHotel, SetHotelStatus};
 use holdfast_engine::ids::{HotelId, HotelIx, PartnerId};
 use holdfast_engine::registry::{Note, Topic};
-use holdfast_engine::{Code, Command, Idempotency, Verb};
+use holdfast_engine::{Code, Command, Feature, Idempotency, Verb};
 
 use super::{check_version, moderation, partners, ready};
 use crate::app::{App, Done, OnBehalfOf};
@@ -179,7 +179,7 @@ impl OnBehalfOf<'_> {
         reason: &str,
         key: Idempotency,
     ) -> Result<Done<Arc<Hotel>>, Error> {
-        self.app.check_upgraded()?;
+        self.app.require(Feature::Moderation)?;
         let applied = self.transact(Some(key), |transaction| {
             let hotel = self.own_hotel(id)?;
             if hotel.status != HotelStatus::Pending {

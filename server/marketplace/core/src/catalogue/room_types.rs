@@ -8,7 +8,7 @@ use holdfast_api_types::room_type::RoomTypeBody;
 use holdfast_engine::catalogue::RoomType;
 use holdfast_engine::command::{AddRoomType, Along, ChangeRoomType, RemoveRoomType};
 use holdfast_engine::ids::{HotelId, RoomTypeId};
-use holdfast_engine::{Command, Idempotency, Verb};
+use holdfast_engine::{Command, Feature, Idempotency, Verb};
 
 use super::{check_version, ready};
 use crate::app::{Done, OnBehalfOf};
@@ -28,7 +28,7 @@ impl OnBehalfOf<'_> {
             Ok::<_, Error>(AddRoomType { id, hotel: hotel.ix, principal: self.acting(), draft })
         };
         let code = self.app.code_to_write(body.code.as_deref())?;
-        if self.app.check_upgraded().is_err() {
+        if !self.app.reader().has(Feature::CatalogueRecords) {
             let applied = self.app.submit_keyed(key, || add().map(Verb::AddRoomType)).await?;
             return applied.of_kind(outcome_of!(RoomType));
         }

@@ -3,6 +3,7 @@
 //! **Invariant:** all nodes apply the same quota to a hold, whatever their own configurations say.
 
 use holdfast_api_types::error::Error;
+use holdfast_engine::Feature;
 use holdfast_engine::codec::{Decode, Encode};
 use holdfast_engine::registry::AGENT_QUOTA;
 
@@ -25,7 +26,7 @@ impl App {
     /// Sets the room-nights that one agent may hold in one hotel; 0 for no limit. It does nothing
     /// while the log has the first rules, which know no agents.
     pub async fn set_agent_quota(&self, room_nights: u32) -> Result<(), Error> {
-        if !self.reader().rules().at_least(2) || self.reader().agent_quota() == room_nights {
+        if !self.reader().has(Feature::Agents) || self.reader().agent_quota() == room_nights {
             return Ok(());
         }
         let set = self.transact(|transaction| {

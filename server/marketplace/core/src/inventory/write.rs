@@ -6,6 +6,7 @@
 use holdfast_api_types::error::Error;
 use holdfast_api_types::error::calendar::CalendarError;
 use holdfast_api_types::error::refused::Decided;
+use holdfast_engine::Feature;
 use holdfast_engine::Outcome;
 use holdfast_engine::ari::{Line, LineOutcome, LineRefusal};
 use holdfast_engine::catalogue::Hotel;
@@ -30,7 +31,7 @@ impl OnBehalfOf<'_> {
     ) -> Result<(T, Done<bool>), Error> {
         let app = self.app;
         let source = Source::unnumbered(hotel.partner, self.acting());
-        let (checked, outcomes) = if app.reader().rules().at_least(2) {
+        let (checked, outcomes) = if app.reader().has(Feature::ConditionalEdits) {
             let attempt = app.attempt(None, |transaction| {
                 // Before the check, so that a change during it counts as a conflict.
                 let checksum = app.reader().ari_checksum(&lines);

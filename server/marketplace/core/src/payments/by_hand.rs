@@ -13,7 +13,7 @@ use holdfast_engine::command::{Along, Pay, RecordStep};
 use holdfast_engine::ids::{BookingId, HotelIx};
 use holdfast_engine::money::{Amount, Currency, iso4217};
 use holdfast_engine::registry::{Note, Topic};
-use holdfast_engine::{Code, Idempotency};
+use holdfast_engine::{Code, Feature, Idempotency};
 
 use super::corrections::collectable;
 use super::{plan, refunds};
@@ -108,7 +108,9 @@ impl App {
     pub fn overpaid(&self, booking: &Booking) -> Amount {
         match refunds::to_refund(booking) {
             // An earlier build would show a negative amount as one to refund.
-            Amount::ZERO if self.reader().knows_who_pays() => plan::due(booking).saturating_neg(),
+            Amount::ZERO if self.reader().has(Feature::FullLedger) => {
+                plan::due(booking).saturating_neg()
+            }
             to_refund => to_refund,
         }
     }

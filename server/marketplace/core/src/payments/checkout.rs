@@ -12,7 +12,7 @@ use holdfast_engine::codec::{Decode, Encode};
 use holdfast_engine::command::{Confirm, DeclinePayment};
 use holdfast_engine::hold::Status;
 use holdfast_engine::ids::{BookingId, HoldId};
-use holdfast_engine::{Command, Idempotency, Principal, Verb};
+use holdfast_engine::{Command, Feature, Idempotency, Principal, Verb};
 
 use super::{Authorisation, STEPS, intent_text};
 use crate::app::{App, Applied, OnBehalfOf, unexpected};
@@ -44,7 +44,7 @@ impl Row for Checkout {
 impl App {
     /// Whether a payment may wait for the guest: every member of the cluster must know how to end it.
     pub fn has_checkouts(&self) -> bool {
-        self.reader().knows_who_pays()
+        self.reader().has(Feature::HostedCheckout)
     }
 
     pub fn checkout(&self, id: BookingId) -> Result<Option<Checkout>, Error> {

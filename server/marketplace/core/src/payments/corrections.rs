@@ -4,8 +4,9 @@
 //! agreed to.
 
 use holdfast_api_types::cause::draft::StatedAmount;
-use holdfast_api_types::error::{Error, PaymentError, Unavailable};
+use holdfast_api_types::error::{Error, PaymentError};
 use holdfast_api_types::payment::PaymentStatus;
+use holdfast_engine::Feature;
 use holdfast_engine::Idempotency;
 use holdfast_engine::booking::Booking;
 use holdfast_engine::booking::ledger::{Kind, State, Step};
@@ -67,9 +68,7 @@ impl OnBehalfOf<'_> {
         key: Idempotency,
     ) -> Result<Done<()>, Error> {
         self.managed(id).await?;
-        if !self.app.reader().knows_who_pays() {
-            return Err(Error::Unavailable(Unavailable::Upgrading));
-        }
+        self.app.require(Feature::FullLedger)?;
         let step = |booking: &Booking| {
             // The last places of a ledger are for what the provider reports.
             if booking.payment.steps().len() >= REFUND_STEPS_MAX {

@@ -3,6 +3,7 @@
 //! **Invariant:** a report that is repeated, or that comes after a later one, changes nothing.
 
 use holdfast_api_types::error::Unavailable;
+use holdfast_engine::Feature;
 use holdfast_engine::booking::Payment;
 use holdfast_engine::booking::ledger::{Kind, State, Step};
 use holdfast_engine::command::RecordStep;
@@ -20,7 +21,7 @@ pub async fn reported(
     kind: Kind,
     report: &Reported,
 ) -> Result<(), Error> {
-    if kind != Kind::Dispute && !app.reader().knows_who_pays() {
+    if kind != Kind::Dispute && !app.reader().has(Feature::FullLedger) {
         // The provider repeats its webhook for days.
         return Err(Error::Unavailable(Unavailable::Upgrading));
     }

@@ -3,6 +3,7 @@
 //! A crash between any two leaves a ledger from which the next leader goes on. **Invariant:** a
 //! charge or refund is ordered only while the log has it as pending, always under the same number.
 
+use holdfast_engine::Feature;
 use holdfast_engine::Night;
 use holdfast_engine::booking::Booking;
 use holdfast_engine::booking::ledger::{Kind, State, Step};
@@ -129,7 +130,7 @@ async fn finish(
         None if is_refund => STEPS.call(provider.refund(order)).await?,
         None => STEPS.call(provider.charge(order)).await?,
     };
-    if is_refund && moved == Moved::Failed && app.reader().knows_who_pays() {
+    if is_refund && moved == Moved::Failed && app.reader().has(Feature::FullLedger) {
         // Somebody may have refunded it at the provider, and no webhook has said so.
         for refund in STEPS.call(provider.own_refunds(order)).await? {
             reported(app, booking.id, Kind::ProviderRefund, &refund).await?;

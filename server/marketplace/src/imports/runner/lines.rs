@@ -14,6 +14,7 @@ use holdfast_api_types::ari::format::{
     Choices, Context, Decoder, Format, Names, Options, Row, Step, Survey, SurveyStep,
 };
 use holdfast_api_types::import::Understood;
+use holdfast_engine::Feature;
 use holdfast_engine::Night;
 use tokio::task::yield_now;
 
@@ -133,7 +134,7 @@ impl<'a> Lines<'a> {
     /// it after a batch has succeeded, before any of its lines is sent.
     pub async fn record_survey(&mut self) -> Result<(), crate::Error> {
         let app = &self.imports.app;
-        if self.is_recorded || !app.reader().rules().at_least(2) {
+        if self.is_recorded || !app.reader().has(Feature::StagedImports) {
             return Ok(());
         }
         let Self { job, findings, .. } = &*self;

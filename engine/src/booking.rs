@@ -4,6 +4,7 @@ pub mod account;
 pub mod cause;
 pub mod fees;
 pub mod ledger;
+pub mod timing;
 
 use std::sync::Arc;
 

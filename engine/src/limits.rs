@@ -131,6 +131,8 @@ pub const ARCHIVE_DAYS_MAX: u16 = 1_095;
 pub const ARCHIVE_MAX: u32 = 256;
 /// How long after the start of the check-out day a no-show can be reported, in milliseconds.
 pub const NO_SHOW_MS_MAX: u64 = 48 * 3_600 * 1_000;
+/// The minute of the next day at which a night ends for the hotel's staff.
+pub const NIGHT_END_MINUTE: u16 = 6 * 60;
 /// Days after check-out for which a client reference stays taken.
 pub const REFERENCE_DAYS_KEPT: u16 = 400;
 /// Client references kept at once, of holds (also ended ones) and bookings. At this limit, a new

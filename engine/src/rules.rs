@@ -43,6 +43,16 @@ pub enum Feature {
     ConditionalEdits,
     /// Imports take workbooks and instructions, and write all rows or none.
     StagedImports,
+    /// Staff sell and change the running night until it ends in the morning.
+    NightDesk,
+    /// Staff can check in or cancel until a booking is archived, which an unpaid stay is not.
+    ForgottenArrivals,
+    /// Undoing a no-show takes back what was forgiven of its fee.
+    UndoRestoresDebt,
+    /// The quotas of holds also limit the waitlist, and what changes add.
+    UnpaidQuota,
+    /// An expired hold frees its use of a promotion at once, even if its hotel has another partner.
+    PromoFollowsHolds,
 }
 
 impl Feature {
@@ -65,6 +75,11 @@ impl Feature {
             | Self::CatalogueRecords
             | Self::ConditionalEdits
             | Self::StagedImports => Rules(2),
+            Self::NightDesk
+            | Self::ForgottenArrivals
+            | Self::UndoRestoresDebt
+            | Self::UnpaidQuota
+            | Self::PromoFollowsHolds => Rules(3),
         }
     }
 }
@@ -76,7 +91,7 @@ pub struct Rules(u32);
 impl Rules {
     /// The version of a log that names none.
     pub const BASE: Self = Self(1);
-    const NEWEST: Self = Self(2);
+    const NEWEST: Self = Self(3);
     /// As a later build would have it, for the test of an upgrade: a hold can be extended once
     /// more.
     const NEXT: Self = Self(Self::NEWEST.0 + 1);

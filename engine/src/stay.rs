@@ -12,6 +12,7 @@ mod price;
 mod pricing;
 mod promo;
 mod rooms;
+mod running_night;
 mod split;
 
 pub use blockers::{check_lines, find_cell_blockers, find_rate_blockers};
@@ -30,6 +31,7 @@ pub use pricing::{Pricing, Records, find_records};
 pub use promo::find_promo;
 pub(crate) use rooms::Rooms;
 pub use rooms::{State, state};
+pub use running_night::time_of_sale;
 pub use split::{PartyRequest, PricedShare, quote_party};
 
 use crate::civil::Night;

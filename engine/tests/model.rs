@@ -47,7 +47,7 @@ const MET_IN_THE_LONG_RUN: &[&str] = &[
     "Modify not_found", "Modify occupancy.too_many", "Modify price.changed", "Modify rate.missing",
     "Modify request.invalid", "Modify stay.beyond_horizon", "Modify stay.closed",
     "Modify stay.in_past", "Modify stay.restricted", "Modify stay.too_long", "Modify stay.too_short",
-    "Modify precondition.failed",
+    "Modify precondition.failed", "Modify hold.quota_exceeded", "JoinWaitlist hold.quota_exceeded",
     "JoinWaitlist Waiting", "JoinWaitlist occupancy.too_many", "JoinWaitlist rate.missing",
     "JoinWaitlist reference.duplicate", "JoinWaitlist request.invalid", "JoinWaitlist state.conflict",
     "JoinWaitlist stay.closed", "JoinWaitlist stay.restricted", "JoinWaitlist waitlist.not_needed",

@@ -11,7 +11,8 @@ use proptest::strategy::ValueTree;
 use proptest::test_runner::{Config, RngAlgorithm, TestRng, TestRunner};
 
 use crate::determinism::log;
-use crate::world::traffic::{Dice, Step, Traffic};
+use crate::world::traffic::server::{RulesSwitch, ServerTraffic};
+use crate::world::traffic::{Dice, Step};
 use crate::world::{HOUR, World};
 
 /// Entries between two complete checks, in the run with cheap checks.
@@ -22,7 +23,8 @@ fn drive(seed: u8, steps: usize, mut each: impl FnMut(&World, &[Event])) {
     let rng = TestRng::from_seed(RngAlgorithm::ChaCha, &[seed; 32]);
     let mut runner = TestRunner::new_with_rng(Config::default(), rng);
     let rolls = vec(any::<u16>(), Dice::ROLLS);
-    let (mut traffic, mut world) = (Traffic::default(), World::unborn());
+    let mut traffic = ServerTraffic::new(RulesSwitch::of_world(seed.into(), steps));
+    let mut world = World::unborn();
     let mut waiting = traffic.founding();
     let mut close = |world: &mut World, waiting: &mut Vec<_>| {
         world.apply(std::mem::take(waiting));

@@ -176,6 +176,22 @@ impl Booking {
             || self.payment.steps().iter().any(|step| step.state == State::Pending)
     }
 
+    /// The same once its last night is over. Then the whole price is due, even without a check-out.
+    #[must_use]
+    pub fn has_open_money_after_stay(&self) -> bool {
+        self.has_open_money() || self.owed(true) > Amount::ZERO
+    }
+
+    /// Whether it has changed, still has its rooms, and is not paid as far as is due before the stay.
+    #[must_use]
+    pub fn has_unpaid_change(&self) -> bool {
+        let mut steps = self.payment.steps().iter();
+        self.version > 1
+            && self.ended_ms().is_none()
+            && (self.owed(false) > Amount::ZERO
+                || steps.any(|step| step.kind == Kind::Charge && step.state == State::Pending))
+    }
+
     /// Whether it has open money, or an authorisation that is not captured yet.
     #[must_use]
     pub fn is_unsettled(&self) -> bool {

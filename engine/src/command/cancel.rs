@@ -25,7 +25,7 @@ impl Steps for Cancel {
     /// The booking and the fee.
     type Valid = (Arc<Booking>, Amount);
 
-    /// Refusals in order: not found, not `confirmed`, version mismatch, the check-in day is over,
+    /// Refusals in order: not found, not `confirmed`, version mismatch, too late,
     /// an inconsistent state. Cancelling again returns the cancelled booking.
     fn validate(&self, writer: &Writer) -> Result<(Arc<Booking>, Amount), Stop> {
         let found = writer.booking_for(self.booking, self.principal);
@@ -39,7 +39,7 @@ impl Steps for Cancel {
             return Err(Code::VersionMismatch.into());
         }
         let zone = writer.zone_of(&booking.terms, &hotel);
-        if zone.night_at(writer.now_ms) > booking.terms.check_in {
+        if !writer.timing(&booking, &zone).allows_cancelling(self.principal) {
             return Err(Code::BookingState.into());
         }
         if !writer.cells_sold(&booking) || !writer.promo_committed(&booking.terms) {

@@ -1,7 +1,4 @@
 //! Check in: the guest of a booking has arrived.
-//!
-//! Allowed from the start of the check-in day until the check-out time of the check-out day: a
-//! guest who arrives after midnight belongs to the night before.
 
 use std::sync::Arc;
 
@@ -30,11 +27,8 @@ impl Steps for CheckIn {
     fn validate(&self, writer: &Writer) -> Result<Arc<Booking>, Stop> {
         let whose = (self.booking, self.principal);
         let (booking, hotel) = writer.booking_to_move(whose, Status::Confirmed, self.version)?;
-        let terms = &booking.terms;
-        let zone = writer.zone_of(terms, &hotel);
-        let from = zone.instant(terms.check_in, 0);
-        let until = zone.instant(terms.check_out, hotel.draft.check_out_minute);
-        if !(from..until).contains(&writer.now_ms) {
+        let zone = writer.zone_of(&booking.terms, &hotel);
+        if !writer.timing(&booking, &zone).allows_check_in(&hotel) {
             return Err(Code::BookingState.into());
         }
         Ok(booking)

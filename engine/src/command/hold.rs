@@ -19,8 +19,9 @@ use crate::outcome::Outcome;
 use crate::promo::{self, Promo, Taken};
 use crate::quote::{self, RoomQuote};
 use crate::refusal::{Code, Refusal};
-use crate::state::Writer;
+use crate::rules::Feature;
 use crate::state::owners::Kept;
+use crate::state::{Unpaid, Writer};
 use crate::stay::{self, Stay};
 use crate::trial;
 
@@ -107,8 +108,10 @@ pub(crate) struct Priced {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Taker {
     Anybody,
-    /// Someone on the waitlist. Quotas do not apply, because the waitlist has limits of its own.
+    /// Someone on the waitlist, who may take the last rooms of a night, and so has no share.
     Waiting,
+    /// Someone whom no quota limits: their transfer has arrived, or they take no rooms yet.
+    Exempt,
 }
 
 impl Steps for Hold {
@@ -258,14 +261,19 @@ impl Hold {
         if self.principal.is_staff() && !self.principal.acts_for(hotel.partner) {
             return Err(Code::NotFound.into());
         }
-        stay::check_dates(shared, hotel, self.stay, writer.now_ms)?;
+        let sold_ms =
+            stay::time_of_sale(shared, hotel, self.principal, self.stay.check_in, writer.now_ms);
+        stay::check_dates(shared, hotel, self.stay, sold_ms)?;
         writer.check_settled(Due::Hotel(self.hotel))?;
         if !trial::skips_validation() {
-            stay::check_lines(shared, hotel, self, writer.now_ms)?;
+            stay::check_lines(shared, hotel, self, sold_ms)?;
         }
         let is_counted = taker == Taker::Anybody;
+        if is_counted || (taker == Taker::Waiting && shared.has(Feature::UnpaidQuota)) {
+            writer.check_quota(self.principal, hotel, Unpaid::of_hold(self))?;
+        }
         if is_counted {
-            writer.check_quota(self, hotel)?;
+            writer.check_share(self)?;
         }
         if let Some(reference) = &self.client_reference {
             writer.check_reference(self.principal, reference, self.id)?;

@@ -45,7 +45,7 @@ impl Steps for Modify {
     type Valid = Modification;
 
     /// Refusals in order: malformed, not found, version mismatch, then those of
-    /// [`crate::stay::check_change`], price changed, an inconsistent state.
+    /// [`crate::stay::check_change`], quota, price changed, an inconsistent state.
     fn validate(&self, writer: &Writer) -> Result<Modification, Stop> {
         if !self.is_well_formed() {
             return Err(Code::Malformed.into());
@@ -58,7 +58,12 @@ impl Steps for Modify {
         writer.check_settled(Due::Hotel(hotel.ix))?;
         writer.check_promo_settled(&booking)?;
         self.guest.iter().try_for_each(|sealed| writer.check_guest(sealed.guest))?;
-        let terms = check_change_in_log(writer, &hotel, &booking, &self.wanted)?;
+        let terms = check_change_in_log(writer, &hotel, &booking, &self.wanted, self.principal)?;
+        if let Some(unpaid) =
+            writer.shared.unpaid_after(self.principal, &booking, &terms, writer.now_ms)
+        {
+            writer.check_quota(self.principal, &hotel, unpaid)?;
+        }
         if self.expected_total.is_some_and(|expected| expected != terms.total) {
             return Err(Refusal { total: Some(terms.total), ..Code::PriceChanged.into() }.into());
         }

@@ -8,14 +8,12 @@ use crate::booking::{Booking, Status, fees};
 use crate::codec::{Decode, Encode};
 use crate::command::{Principal, Steps, Stop};
 use crate::ids::BookingId;
-use crate::limits::NO_SHOW_MS_MAX;
 use crate::money::Amount;
 use crate::outcome::Outcome;
 use crate::refusal::Code;
 use crate::state::Writer;
 
-/// Allowed from 00:00 of the check-in day to 48 h after 00:00 of the check-out day, hotel-local,
-/// both inclusive. Only for principals that act for the hotel, not for guests.
+/// Only for principals that act for the hotel, not for guests.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Encode, Decode)]
 pub struct NoShow {
     pub booking: BookingId,
@@ -33,11 +31,8 @@ impl Steps for NoShow {
     fn validate(&self, writer: &Writer) -> Result<(Arc<Booking>, Amount), Stop> {
         let whose = (self.booking, self.principal);
         let (booking, hotel) = writer.booking_to_move(whose, Status::Confirmed, self.version)?;
-        let terms = &booking.terms;
-        let zone = writer.zone_of(terms, &hotel);
-        let from = zone.instant(terms.check_in, 0);
-        let until = zone.instant(terms.check_out, 0) + NO_SHOW_MS_MAX;
-        if !(from..=until).contains(&writer.now_ms) {
+        let zone = writer.zone_of(&booking.terms, &hotel);
+        if !writer.timing(&booking, &zone).allows_no_show() {
             return Err(Code::BookingState.into());
         }
         if !writer.cells_sold(&booking) {

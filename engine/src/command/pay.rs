@@ -86,6 +86,23 @@ impl RecordStep {
         let seen = (booking.version, booking.payment.revision());
         Self { booking: booking.id, seen, number: number.try_into().unwrap_or(u8::MAX), step }
     }
+
+    /// Writes a step that is valid, and returns the booking with it.
+    pub(super) fn record(&self, before: &Booking, writer: &mut Writer) -> Arc<Booking> {
+        let version = before.version;
+        let step = Step { at_ms: writer.now_ms, last_version: version, ..self.step.clone() };
+        let booking = write(writer, before, |ledger| {
+            if let Some(earlier) = ledger.steps.get_mut(usize::from(self.number)) {
+                *earlier = Step { first_version: earlier.first_version, ..step };
+            } else {
+                // Most bookings have one step.
+                ledger.steps.reserve_exact(1);
+                ledger.steps.push(Step { first_version: version, ..step });
+            }
+        });
+        writer.events.push(Event::Paid { booking: Arc::clone(&booking), step: self.number });
+        booking
+    }
 }
 
 impl Steps for RecordStep {
@@ -121,19 +138,7 @@ impl Steps for RecordStep {
     }
 
     fn apply(&self, before: Arc<Booking>, writer: &mut Writer) -> Outcome {
-        let version = before.version;
-        let step = Step { at_ms: writer.now_ms, last_version: version, ..self.step.clone() };
-        let booking = write(writer, &before, |ledger| {
-            if let Some(earlier) = ledger.steps.get_mut(usize::from(self.number)) {
-                *earlier = Step { first_version: earlier.first_version, ..step };
-            } else {
-                // Most bookings have one step.
-                ledger.steps.reserve_exact(1);
-                ledger.steps.push(Step { first_version: version, ..step });
-            }
-        });
-        writer.events.push(Event::Paid { booking: Arc::clone(&booking), step: self.number });
-        Outcome::BookingChanged(booking)
+        Outcome::BookingChanged(self.record(&before, writer))
     }
 }
 

@@ -46,7 +46,7 @@ impl Revival {
     /// promotion that is gone or cannot give the same discount.
     pub(super) fn check_frozen(writer: &Writer, terms: &Terms) -> Result<Self, Stop<Refusal>> {
         let request = Hold { promo: None, ..Hold::again(terms, HOLD_TTL_S_DEFAULT) };
-        if request.check(writer, Taker::Waiting)?.currency != terms.currency {
+        if request.check(writer, Taker::Exempt)?.currency != terms.currency {
             return Err(Code::StateConflict.into());
         }
         if let Some(taken) = terms.promo() {

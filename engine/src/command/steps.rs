@@ -7,7 +7,7 @@
 //! **Invariant**: a command settles only what its answer depends on. Settling changes the state, so
 //! any other choice would give the same log another state.
 
-use crate::ids::{HoldId, HotelIx, PartnerId};
+use crate::ids::{HoldId, HotelIx, PartnerId, PromoId};
 use crate::outcome::Outcome;
 use crate::refusal::{Cap, Code, Refusal};
 use crate::state::Writer;
@@ -50,6 +50,8 @@ pub(crate) enum Due {
     Guest(u128),
     /// Holds in all hotels of a partner: its promotions get their uses back.
     Partner(PartnerId),
+    /// Holds in all hotels where a hold uses this promotion, which gets their uses back.
+    Promo(PromoId),
     /// One hold, in a legacy entry: its client reference becomes free.
     Hold(HoldId),
     /// The hold that ended first: another hold needs its place in the table.

@@ -4,19 +4,19 @@
 use std::sync::Arc;
 
 use crate::admission::Demand;
+use crate::booking::ledger::{Kind, State, Step};
 use crate::booking::{Booking, Status};
 use crate::codec::{Decode, Encode};
-use crate::command::{Due, Principal, Steps, Stop};
+use crate::command::{Due, Principal, RecordStep, Steps, Stop};
 use crate::ids::BookingId;
-use crate::limits::NO_SHOW_MS_MAX;
+use crate::limits::PAYMENT_STEPS_MAX;
 use crate::outcome::Outcome;
 use crate::refusal::Code;
 use crate::rules::Feature;
 use crate::state::Writer;
 use crate::stay::Stay;
 
-/// Allowed as long as a no-show is, and only for principals that act for the hotel.
-/// Exists from rules 2 on.
+/// Only for principals that act for the hotel. Needs [`Feature::FrontDesk`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Encode, Decode)]
 pub struct Undo {
     pub booking: BookingId,
@@ -30,8 +30,8 @@ impl Steps for Undo {
     type Valid = (Arc<Booking>, Status, Demand);
 
     /// Refusals in order: malformed, not found (or not allowed for this principal), nothing to undo,
-    /// version mismatch, too late, too few rooms. Closed nights and restrictions do not count,
-    /// because the stay was sold before.
+    /// version mismatch, too late or a full ledger, too few rooms. Closed nights and restrictions do
+    /// not count, because the stay was sold before.
     fn validate(&self, writer: &Writer) -> Result<Self::Valid, Stop> {
         if !writer.shared.has(Feature::FrontDesk) {
             return Err(Code::Malformed.into());
@@ -43,9 +43,9 @@ impl Steps for Undo {
             return Err(Code::VersionMismatch.into());
         }
         let terms = &booking.terms;
-        // Later, no step of the desk could end the booking again.
-        if writer.now_ms
-            > writer.zone_of(terms, &hotel).instant(terms.check_out, 0) + NO_SHOW_MS_MAX
+        let steps = booking.payment.steps().len() + reversals(writer, &booking).len();
+        if !writer.timing(&booking, &writer.zone_of(terms, &hotel)).allows_undo()
+            || steps > PAYMENT_STEPS_MAX
         {
             return Err(Code::BookingState.into());
         }
@@ -57,8 +57,28 @@ impl Steps for Undo {
         Ok((booking, status, demand))
     }
 
-    fn apply(&self, (booking, status, demand): Self::Valid, writer: &mut Writer) -> Outcome {
+    fn apply(&self, (mut booking, status, demand): Self::Valid, writer: &mut Writer) -> Outcome {
+        for reversal in reversals(writer, &booking) {
+            booking = RecordStep::next(&booking, reversal).record(&booking, writer);
+        }
         writer.retake(booking.terms.block(), &demand);
         writer.move_booking(booking, status)
     }
+}
+
+/// Takes back what staff have forgiven since a no-show: they gave up its fee, and not the stay.
+fn reversals(writer: &Writer, booking: &Booking) -> Vec<Step> {
+    if !matches!(booking.status, Status::NoShow(_)) || !writer.shared.has(Feature::UndoRestoresDebt)
+    {
+        return Vec::new();
+    }
+    let forgiven = booking.payment.entries().filter(|(_, step)| {
+        matches!(step.kind, Kind::WriteOff | Kind::Goodwill)
+            && step.first_version == booking.version
+    });
+    let reversal = |(number, step): (usize, &Step)| Step {
+        of: number.try_into().ok(),
+        ..Step::new(Kind::Reversal, State::Done, step.amount)
+    };
+    forgiven.map(reversal).collect()
 }

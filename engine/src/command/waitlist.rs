@@ -11,7 +11,8 @@ use crate::ids::WaitId;
 use crate::limits::{HOLD_TTL_S_MIN, WAITLIST_OFFER_S_MAX};
 use crate::outcome::Outcome;
 use crate::refusal::{Code, Refusal};
-use crate::state::Writer;
+use crate::rules::Feature;
+use crate::state::{Unpaid, Writer};
 use crate::waitlist::{Entry, Status};
 
 /// A guest wants an offer for something that cannot be held now.
@@ -37,8 +38,8 @@ impl Steps for JoinWaitlist {
     type Valid = Hold;
 
     /// Refusals in order: malformed, the entry's or the hold's id is taken, everything that a hold
-    /// is refused for except missing rooms, rooms are available (hold them instead), duplicate
-    /// reference, too many entries.
+    /// is refused for except missing rooms, rooms are available (hold them instead), more than the
+    /// whole quota, duplicate reference, too many entries.
     fn validate(&self, writer: &Writer) -> Result<Hold, Stop> {
         let ttl = HOLD_TTL_S_MIN..=WAITLIST_OFFER_S_MAX;
         if !ttl.contains(&self.wish.ttl_s) || self.wish.block.is_some() {
@@ -52,10 +53,15 @@ impl Steps for JoinWaitlist {
         if shared.waitlist.contains(&self.id) || shared.holds.contains(&wish.id) {
             return Err(Code::StateConflict.into());
         }
-        match wish.check(writer, Taker::Waiting) {
+        match wish.check(writer, Taker::Exempt) {
             Ok(_) => return Err(Code::WaitlistNotNeeded.into()),
             Err(Stop::Answer(refusal)) if refusal.code == Code::InventoryInsufficient => {}
             Err(stop) => return Err(stop.into()),
+        }
+        if shared.has(Feature::UnpaidQuota) {
+            // No offer could ever be made.
+            let hotel = shared.hotels.get_full(wish.hotel.0).ok_or(Code::NotFound)?;
+            shared.check_unpaid(wish.principal, &hotel, Unpaid::of_hold(&wish))?;
         }
         if let Some(reference) = &wish.client_reference {
             writer.check_reference(wish.principal, reference, wish.id)?;

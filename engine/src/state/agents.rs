@@ -6,13 +6,12 @@
 use std::collections::HashMap;
 use std::collections::hash_map::Entry;
 
-use super::{Shared, Writer};
-use crate::command::{Hold, Principal};
+use super::Shared;
+use crate::command::Principal;
 use crate::hash::BuildFolded;
 use crate::hold::Terms;
 use crate::ids::HotelIx;
 use crate::limits::AGENT_ROOM_NIGHTS_DEFAULT;
-use crate::refusal::{Cap, Code, Refusal};
 use crate::registry::AGENT_QUOTA;
 
 /// Room-nights, by agent and hotel.
@@ -20,6 +19,10 @@ use crate::registry::AGENT_QUOTA;
 pub(super) struct AgentHolds(HashMap<(u128, HotelIx), u64, BuildFolded>);
 
 impl AgentHolds {
+    pub(super) fn room_nights(&self, agent: u128, hotel: HotelIx) -> u64 {
+        self.0.get(&(agent, hotel)).copied().unwrap_or(0)
+    }
+
     /// Counts a hold that has become live, if it is an agent's.
     #[inline]
     pub(super) fn add(&mut self, terms: &Terms) {
@@ -51,19 +54,5 @@ impl Shared {
     #[must_use]
     pub fn agent_quota(&self) -> u32 {
         self.registry().decoded(AGENT_QUOTA).unwrap_or(AGENT_ROOM_NIGHTS_DEFAULT)
-    }
-}
-
-impl Writer {
-    /// Refuses if the agent would hold more than its quota in the hotel. The caller has settled
-    /// what is due there.
-    pub(super) fn check_agent_quota(&self, agent: u128, wish: &Hold) -> Result<(), Refusal> {
-        let most = u64::from(self.shared.agent_quota());
-        let rooms = wish.lines.iter().map(|line| u64::from(line.quantity)).sum::<u64>();
-        let held = self.agent_holds.0.get(&(agent, wish.hotel)).copied().unwrap_or(0);
-        if most == 0 || held + rooms * u64::from(wish.stay.nights()) <= most {
-            return Ok(());
-        }
-        Err(Refusal { cap: Some(Cap::AgentRoomNights), ..Code::QuotaExceeded.into() })
     }
 }

@@ -11,7 +11,7 @@ use super::owners::Kept;
 use super::prefetching::COMMANDS_AHEAD;
 use crate::archive::{self, Archived};
 use crate::booking::Booking;
-use crate::civil::Night;
+use crate::civil::{LogTimeMs, Night};
 use crate::event::Event;
 use crate::ids::BookingId;
 use crate::rules::Feature;
@@ -38,8 +38,14 @@ impl Writer {
             for id in due {
                 // Verification reports an index entry without a booking; here it is skipped.
                 let Some(booking) = self.shared.bookings.get(&id) else { continue };
-                if self.shared.has(Feature::FullLedger) && booking.has_open_money() {
+                if self.must_stay(&booking) {
                     self.check_outs.hold_back(booking.terms.check_out, id);
+                    left += 1;
+                } else if self.shared.has(Feature::ForgottenArrivals)
+                    && closed_ms(&booking).is_some_and(|at| at.night() >= first)
+                {
+                    // It was closed late. Its mails still need it, and the desk may have made a mistake.
+                    self.check_outs.postpone(booking.terms.check_out, id);
                     left += 1;
                 } else {
                     self.archive(booking);
@@ -48,6 +54,14 @@ impl Writer {
             }
         }
         archived
+    }
+
+    fn must_stay(&self, booking: &Booking) -> bool {
+        if self.shared.has(Feature::ForgottenArrivals) {
+            booking.has_open_money_after_stay()
+        } else {
+            self.shared.has(Feature::FullLedger) && booking.has_open_money()
+        }
     }
 
     fn archive(&mut self, booking: Arc<Booking>) {
@@ -89,4 +103,11 @@ impl Writer {
     pub const fn archived(&self) -> Archived {
         self.archived
     }
+}
+
+/// When a person last ended the booking, or entered a step of its payment.
+fn closed_ms(booking: &Booking) -> Option<LogTimeMs> {
+    let entered =
+        booking.payment.steps().iter().filter(|step| step.by_hand || step.kind.is_correction());
+    entered.map(|step| step.at_ms).chain(booking.ended_ms()).max()
 }

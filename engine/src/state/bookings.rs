@@ -5,6 +5,7 @@ use std::sync::Arc;
 
 use super::Writer;
 use crate::admission::Demand;
+use crate::booking::timing::Timing;
 use crate::booking::{self, Booking};
 use crate::catalogue::Hotel;
 use crate::civil::Night;
@@ -17,6 +18,7 @@ use crate::outcome::Outcome;
 use crate::refusal::{Blocker, Code, Layer, Reason, Refusal};
 use crate::rules::Feature;
 use crate::stay::Stay;
+use crate::zone::Zone;
 
 impl Writer {
     /// The booking and its hotel, if the principal may access the booking.
@@ -57,6 +59,10 @@ impl Writer {
             return Err(Code::VersionMismatch);
         }
         Ok((booking, hotel))
+    }
+
+    pub(crate) fn timing<'a>(&self, booking: &'a Booking, zone: &'a Zone) -> Timing<'a> {
+        Timing { booking, zone, now: self.now_ms, rules: self.shared.rules() }
     }
 
     /// Changes the booking's status, adds the event and returns the outcome.
@@ -181,7 +187,7 @@ impl Writer {
 }
 
 /// How many rooms more (or fewer) the new terms have, by room type and night.
-fn moves(before: &Terms, after: &Terms) -> BTreeMap<(RoomTypeIx, Night), i32> {
+pub(super) fn moves(before: &Terms, after: &Terms) -> BTreeMap<(RoomTypeIx, Night), i32> {
     let mut moved: BTreeMap<_, i32> = BTreeMap::new();
     for (terms, sign) in [(before, -1), (after, 1)] {
         for line in &terms.lines {

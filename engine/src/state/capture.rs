@@ -108,6 +108,7 @@ impl Writer {
             cooling,
             usage,
             agent_holds: _,
+            promo_holds: _,
             references,
             references_until,
             retiring,

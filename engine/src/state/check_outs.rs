@@ -29,6 +29,8 @@ pub(crate) struct CheckOuts {
     sorted: Option<(Night, usize)>,
     /// Those that were due while they had open money. They cannot be taken until they change.
     held_back: BTreeMap<BookingId, Night>,
+    /// Those of them that only wait for another day.
+    postponed: Vec<BookingId>,
 }
 
 /// The bookings of one night.
@@ -79,6 +81,19 @@ impl CheckOuts {
     /// Keeps a booking that was just taken.
     pub(crate) fn hold_back(&mut self, night: Night, id: BookingId) {
         self.held_back.insert(id, night);
+    }
+
+    /// The same until [`Self::release_postponed`].
+    pub(crate) fn postpone(&mut self, night: Night, id: BookingId) {
+        self.hold_back(night, id);
+        self.postponed.push(id);
+    }
+
+    /// For every move of the first night that is kept.
+    pub(crate) fn release_postponed(&mut self) {
+        for id in std::mem::take(&mut self.postponed) {
+            self.release(id);
+        }
     }
 
     /// Lets a booking be taken again, if it was held back. Every change of a booking must call it,

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use super::Writer;
 use crate::command::Due;
 use crate::hold::Record;
-use crate::ids::{HoldId, HotelIx, PartnerId};
+use crate::ids::{HotelIx, PartnerId, UserId};
 use crate::limits::ENDED_HOLD_MS_SURE;
 
 impl Writer {
@@ -14,12 +14,17 @@ impl Writer {
         match due {
             Due::Hotel(hotel) => self.expire_due_in(hotel),
             Due::Guest(guest) => {
-                for hold in self.holds_of(guest) {
+                for hold in self.shared.holds_of(UserId(guest)) {
                     self.expire_if_due(hold);
                 }
             }
             Due::Partner(partner) => {
                 for &hotel in self.hotels_of(partner).iter() {
+                    self.expire_due_in(hotel);
+                }
+            }
+            Due::Promo(promo) => {
+                for hotel in Vec::from_iter(self.promo_holds.hotels(promo)) {
                     self.expire_due_in(hotel);
                 }
             }
@@ -44,20 +49,16 @@ impl Writer {
             Due::Hotel(hotel) => in_hotel(&hotel),
             Due::Guest(guest) => {
                 let is_due = |hold: &Record| hold.is_due(now);
-                let mut holds = self.holds_of(guest).into_iter();
+                let mut holds = self.shared.holds_of(UserId(guest)).into_iter();
                 holds.any(|hold| self.shared.holds.look(&hold, is_due) == Some(true))
             }
             Due::Partner(partner) => self.hotels_of(partner).iter().any(in_hotel),
+            Due::Promo(promo) => self.promo_holds.hotels(promo).any(|hotel| in_hotel(&hotel)),
             Due::Hold(hold) => self.shared.holds.look(&hold, |hold| hold.is_due(now)) == Some(true),
             Due::EndedHold => self.ended.first().is_some_and(|&(at, hold)| {
                 now >= at + ENDED_HOLD_MS_SURE && !self.is_recalled(hold)
             }),
         }
-    }
-
-    /// The live holds of a guest.
-    fn holds_of(&self, guest: u128) -> Vec<HoldId> {
-        self.usage_of(guest).unwrap_or_default().holds.to_vec()
     }
 
     pub(crate) fn hotels_of(&self, partner: PartnerId) -> Arc<Vec<HotelIx>> {

@@ -4,21 +4,20 @@
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
 
+use super::Writer;
 use super::blocks::Returned;
 use super::owners::Kept;
 use super::references::Reference;
-use super::{Writer, usage};
 use crate::admission::Demand;
 use crate::booking::{Booking, WrappedKey};
-use crate::catalogue::Hotel;
-use crate::command::{self, Due, Principal, Stop};
+use crate::command::Principal;
 use crate::event::Event;
 use crate::hold::{Hold, Line, Status, Terms};
 use crate::ids::{HoldId, RoomTypeIx, UserId};
 use crate::inventory::Cell;
 use crate::limits::ROOMS_PER_CELL_MAX;
 use crate::outcome::Outcome;
-use crate::refusal::{Cap, Code, Refusal};
+use crate::refusal::{Code, Refusal};
 use crate::stay::Stay;
 use crate::visitor::quota_holder;
 
@@ -142,6 +141,7 @@ impl Writer {
             self.add_usage(UserId(quota_holder(guest)), terms);
         }
         self.agent_holds.add(terms);
+        self.promo_holds.add(terms);
         self.put_reference(principal, terms.client_reference(), Reference::live(id));
         self.reserve_promo(terms);
         // A revived hold already has a record.
@@ -197,6 +197,7 @@ impl Writer {
             self.subtract_usage(UserId(quota_holder(guest)), terms);
         }
         self.agent_holds.remove(terms);
+        self.promo_holds.remove(terms);
     }
 
     /// Turns a live hold into a booking: its rooms become sold.
@@ -230,51 +231,5 @@ impl Writer {
                 self.shared.guest_keys.add(guest, vec![key.clone()]);
             }
         }
-    }
-
-    /// Checks that a guest may hold this much more: holds, rooms and room-nights, then the share of
-    /// each cell if that is limited. Due holds do not count. Agents have a quota of their own,
-    /// and partners and admins have none.
-    ///
-    /// The limit of room-nights is never below the hotel's longest stay, so that a guest can hold
-    /// one room for it.
-    pub(crate) fn check_quota(
-        &self,
-        wish: &command::Hold,
-        hotel: &Hotel,
-    ) -> Result<(), Stop<Refusal>> {
-        if let Principal::Agent(agent) = wish.principal {
-            return Ok(self.check_agent_quota(agent, wish)?);
-        }
-        let (Principal::Guest(guest), Some(settings)) = (wish.principal, self.shared.settings())
-        else {
-            return Ok(());
-        };
-        let guest = quota_holder(guest);
-        let rooms = wish.lines.iter().map(|line| u64::from(line.quantity)).sum::<u64>();
-        let room_nights = rooms * u64::from(wish.stay.nights());
-        let quota = settings.quota;
-        let room_nights_max = if self.is_legacy {
-            quota.room_nights
-        } else {
-            quota.room_nights.max(hotel.draft.max_stay.into())
-        };
-        let used = self.usage.look(&UserId(guest), usage::Packed::counts);
-        let (holds, rooms_used, room_nights_used) = used.unwrap_or_default();
-        let cap = if holds >= quota.holds as usize {
-            Some(Cap::Holds)
-        } else if rooms_used + rooms > u64::from(quota.rooms) {
-            Some(Cap::Rooms)
-        } else {
-            (room_nights_used + room_nights > u64::from(room_nights_max)).then_some(Cap::RoomNights)
-        };
-        if let Some(cap) = cap {
-            self.check_settled(Due::Guest(guest))?;
-            return Err(Refusal { cap: Some(cap), ..Code::QuotaExceeded.into() }.into());
-        }
-        if quota.cell_share {
-            self.check_share(guest, wish)?;
-        }
-        Ok(())
     }
 }

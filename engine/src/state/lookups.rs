@@ -5,6 +5,7 @@
 
 use std::sync::Arc;
 
+use super::quota::holder_of;
 use super::{Reader, Shared};
 use crate::booking::Booking;
 use crate::command::Principal;
@@ -17,6 +18,8 @@ use crate::waitlist::Entry;
 pub(crate) struct Lookups {
     pub(super) bookings: Postings<Lookup, BookingId>,
     pub(super) unsettled: Postings<(), BookingId>,
+    /// The bookings for which [`Booking::has_unpaid_change`], by the holder of their quota.
+    pub(super) unpaid_changes: Postings<u128, BookingId>,
     waitlist: Postings<Lookup, WaitId>,
 }
 
@@ -24,7 +27,20 @@ impl Lookups {
     /// Lists a booking that enters memory, or forgets one that has left it.
     pub(super) fn set_booking(&self, booking: &Booking, is_in: bool) {
         Lookup::of(booking).for_each(|lookup| self.bookings.set(lookup, booking.id, is_in));
-        self.unsettled.set((), booking.id, is_in && booking.is_unsettled());
+        self.set_money(booking, is_in);
+    }
+
+    /// Lists a booking by what is open of its money.
+    pub(super) fn set_money(&self, booking: &Booking, is_in: bool) {
+        let is_unsettled = is_in && booking.is_unsettled();
+        self.unsettled.set((), booking.id, is_unsettled);
+        if let Some(holder) = holder_of(booking.principal).filter(|_| booking.version > 1) {
+            self.unpaid_changes.set(
+                holder,
+                booking.id,
+                is_unsettled && booking.has_unpaid_change(),
+            );
+        }
     }
 
     pub(super) fn set_waiting(&self, entry: &Entry, is_in: bool) {
@@ -41,7 +57,7 @@ impl Shared {
             self.lookups.bookings.set(Lookup::address(before.guest.guest), booking.id, false);
             self.lookups.bookings.set(Lookup::address(booking.guest.guest), booking.id, true);
         }
-        self.lookups.unsettled.set((), booking.id, booking.is_unsettled());
+        self.lookups.set_money(booking, true);
     }
 }
 

@@ -11,11 +11,12 @@ use super::{Shared, Writer};
 use crate::booking::Booking;
 use crate::command::{Due, Principal, Stop};
 use crate::hold::Terms;
-use crate::ids::{PartnerId, PromoId};
+use crate::ids::{HoldId, HotelIx, PartnerId, PromoId};
 use crate::limits::PROMOS_PER_PARTNER_MAX;
 use crate::money::Amount;
 use crate::promo::{Promo, PromoCode, Taken, Tally};
 use crate::refusal::{Code, Refusal};
+use crate::rules::Feature;
 use crate::stay::Stay;
 
 /// The promotions of one partner. Derived from their records.
@@ -24,6 +25,33 @@ pub struct Codes {
     pub(crate) named: BTreeMap<PromoCode, PromoId>,
     /// Removed promotions, oldest first.
     pub(crate) removed: BTreeSet<PromoId>,
+}
+
+/// The live holds that use a promotion, with their hotels. Derived from the holds.
+#[derive(Debug, Default)]
+pub(super) struct PromoHolds(BTreeSet<(PromoId, HotelIx, HoldId)>);
+
+impl PromoHolds {
+    #[inline]
+    pub(super) fn add(&mut self, terms: &Terms) {
+        self.0.extend(terms.promo().map(|taken| (taken.promo, terms.hotel, terms.id)));
+    }
+
+    #[inline]
+    pub(super) fn remove(&mut self, terms: &Terms) {
+        if let Some(taken) = terms.promo() {
+            self.0.remove(&(taken.promo, terms.hotel, terms.id));
+        }
+    }
+
+    /// The hotels that have such holds, each once.
+    pub(super) fn hotels(&self, promo: PromoId) -> impl Iterator<Item = HotelIx> {
+        let from = move |hotel| {
+            let &(found, hotel, _) = self.0.range((promo, HotelIx(hotel), HoldId(0))..).next()?;
+            (found == promo).then_some(hotel)
+        };
+        std::iter::successors(from(0), move |hotel| from(hotel.0 + 1))
+    }
 }
 
 impl Shared {
@@ -93,7 +121,7 @@ impl Writer {
     }
 
     /// Refuses one more use with the discount `off` if no uses or money are left. Due holds do not
-    /// count, in any of the partner's hotels.
+    /// count, in any hotel.
     pub(crate) fn check_promo(
         &self,
         promo: &Promo,
@@ -105,7 +133,7 @@ impl Writer {
             return Ok(());
         }
         if promo.reserved.uses > 0 {
-            self.check_settled(Due::Partner(promo.partner))?;
+            self.check_settled(self.holds_using(promo))?;
         }
         Err(Refusal { blockers, ..Code::PromoExhausted.into() }.into())
     }
@@ -114,10 +142,20 @@ impl Writer {
     pub(crate) fn check_promo_settled(&self, booking: &Booking) -> Result<(), Due> {
         let Some(taken) = booking.terms.promo() else { return Ok(()) };
         let counts = |promo: &Promo| promo.draft.money_max.is_some() && promo.reserved.uses > 0;
-        let partner = |promo: &Promo| counts(promo).then_some(promo.partner);
-        match self.shared.promos.look(&taken.promo, partner).flatten() {
-            Some(partner) => self.check_settled(Due::Partner(partner)),
-            None => Ok(()),
+        let due = |promo: &Promo| counts(promo).then(|| self.holds_using(promo));
+        self.shared
+            .promos
+            .look(&taken.promo, due)
+            .flatten()
+            .map_or(Ok(()), |due| self.check_settled(due))
+    }
+
+    /// What must be settled before a promotion's counters are right.
+    fn holds_using(&self, promo: &Promo) -> Due {
+        if self.shared.has(Feature::PromoFollowsHolds) {
+            Due::Promo(promo.id)
+        } else {
+            Due::Partner(promo.partner)
         }
     }
 

@@ -53,6 +53,7 @@ impl Writer {
         if retired > 0 {
             self.retiring.get_or_insert(Pass { from: kept, to: first, row: 0 });
             self.closures.retire(first);
+            self.check_outs.release_postponed();
             self.events.push(Event::NightsRetired { first });
         }
         if self.retiring.is_some() {

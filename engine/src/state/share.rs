@@ -10,22 +10,24 @@ use std::sync::Arc;
 use std::sync::atomic::Ordering;
 
 use super::Writer;
-use crate::command::Hold;
+use crate::command::{Hold, Principal};
 use crate::hold::Terms;
 use crate::ids::RoomTypeIx;
 use crate::inventory::Cell;
 use crate::limits::QUOTA_SHARE_OF_FREE;
 use crate::refusal::{Blocker, Cap, Code, Layer, Reason, Refusal};
 use crate::stay::Stay;
+use crate::visitor::quota_holder;
 
 impl Writer {
     /// Refuses if the guest would hold more than its share of a cell, and names every such night.
     /// The caller has settled what is due in the hotel.
-    pub(super) fn check_share(&self, guest: u128, wish: &Hold) -> Result<(), Refusal> {
-        if wish.block.is_some() {
+    pub(crate) fn check_share(&self, wish: &Hold) -> Result<(), Refusal> {
+        let Principal::Guest(guest) = wish.principal else { return Ok(()) };
+        if wish.block.is_some() || !self.shared.settings().is_some_and(|it| it.quota.cell_share) {
             return Ok(());
         }
-        let own = self.held_by(guest, wish);
+        let own = self.held_by(quota_holder(guest), wish);
         let narrow = |rooms: u32| u16::try_from(rooms).unwrap_or(u16::MAX);
         let mut blockers = Vec::new();
         let demand = wish.demand();

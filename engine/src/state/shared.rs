@@ -17,6 +17,7 @@ use super::listing::{Booker, Listing};
 use super::lookups::Lookups;
 use super::promos::Codes;
 use super::registry::Registry;
+use super::usage::Usages;
 use super::versions::Versions;
 use crate::admission::escrow::{Escrow, Leases};
 use crate::archive::OldRecord;
@@ -82,6 +83,8 @@ pub struct Shared {
     pub(crate) rate_plan_ids: Ids,
     pub(crate) directory: Mutex<Directory>,
     pub(crate) lookups: Lookups,
+    /// The writer captures it.
+    pub(super) usage: Arc<Usages>,
     pub(crate) references_count: AtomicUsize,
     pub(crate) places: Places,
     pub(crate) summaries: Summaries,
@@ -144,6 +147,7 @@ impl Shared {
             rate_plan_ids: Ids::default(),
             directory: Mutex::default(),
             lookups: Lookups::default(),
+            usage: Arc::default(),
             references_count: AtomicUsize::new(0),
             places: Places::default(),
             summaries: Summaries::default(),
@@ -385,6 +389,7 @@ impl Shared {
             rate_plan_ids: _,
             directory: _,
             lookups: _,
+            usage: _,
             references_count: _,
             places: _,
             summaries: _,

@@ -2,7 +2,7 @@
 //!
 //! **Invariant**: a guest has a record exactly while it has a live hold.
 
-use super::Writer;
+use super::{Shared, Writer};
 use crate::codec::{Decode, Encode};
 use crate::few::Few;
 use crate::hold::Terms;
@@ -73,6 +73,14 @@ impl Packed {
             *self = usage.into();
         }
         is_left
+    }
+}
+
+impl Shared {
+    /// The live holds that count against a guest's quota.
+    #[must_use]
+    pub fn holds_of(&self, guest: UserId) -> Vec<HoldId> {
+        self.usage.look(&guest, Packed::unpack).unwrap_or_default().holds.to_vec()
     }
 }
 

@@ -23,6 +23,7 @@ use super::hotel_holds::HotelHolds;
 use super::keys::{Answer, Forgetting, Key, Stored};
 use super::owners::{Kept, Owners};
 use super::prefetching::COMMANDS_AHEAD;
+use super::promos::PromoHolds;
 use super::references::{NamesOf, Reference};
 use super::retirement::Pass;
 use super::usage::Usages;
@@ -71,6 +72,7 @@ pub struct Writer {
     pub(super) live_holds: u64,
     pub(super) usage: Arc<Usages>,
     pub(super) agent_holds: AgentHolds,
+    pub(super) promo_holds: PromoHolds,
     /// Derived from the records.
     pub(crate) owners: Owners,
     /// Hashed with a secret, because clients choose the names.
@@ -100,6 +102,7 @@ pub struct Writer {
 impl Writer {
     pub(super) fn new(shared: Arc<Shared>, bounds: Bounds, able: Able) -> Self {
         Self {
+            usage: Arc::clone(&shared.usage),
             shared,
             now_ms: LogTimeMs(0),
             index: 0,
@@ -118,8 +121,8 @@ impl Writer {
             cooling: Cooling::default(),
             hotel_holds: Vec::new(),
             live_holds: 0,
-            usage: Arc::default(),
             agent_holds: AgentHolds::default(),
+            promo_holds: PromoHolds::default(),
             owners: Owners::default(),
             references: Arc::default(),
             references_until: BTreeMap::new(),

@@ -15,12 +15,12 @@ use self::portions::{Portion, portions};
 use self::priced::price;
 use super::blockers::list_cell_blockers;
 use super::dates::check_new_dates;
-use super::{Moment, Pricing, Stay, find_rate_blockers};
+use super::{Moment, Pricing, Stay, find_rate_blockers, time_of_sale};
 use crate::booking::{Booking, Status};
 use crate::catalogue::{Hotel, HotelStatus, RatePlan, RoomType};
 use crate::civil::{LogTimeMs, Night};
 use crate::codec::{Decode, Encode};
-use crate::command::HoldLine;
+use crate::command::{HoldLine, Principal};
 use crate::hold::{Line, Terms};
 use crate::ids::RoomTypeIx;
 use crate::inventory::Cell;
@@ -44,6 +44,11 @@ impl StayRequest {
         let check_in = self.check_in.unwrap_or(terms.check_in);
         Stay { check_in, check_out: self.check_out.unwrap_or(terms.check_out) }
     }
+
+    /// Of the stay before or after the change.
+    fn first_night(&self, terms: &Terms) -> Night {
+        self.stay(terms).check_in.min(terms.check_in)
+    }
 }
 
 /// The terms of the booking after the change; `now_ms` is log time.
@@ -57,10 +62,12 @@ pub fn check_change(
     hotel: &Hotel,
     booking: &Booking,
     wanted: &StayRequest,
+    principal: Principal,
     now_ms: LogTimeMs,
 ) -> Result<Terms, Refusal> {
     let terms = booking.terms.as_ref();
-    let moment = Moment::new(wanted.stay(terms), hotel, now_ms);
+    let sold_ms = time_of_sale(shared, hotel, principal, wanted.first_night(terms), now_ms);
+    let moment = Moment::new(wanted.stay(terms), hotel, sold_ms);
     check(&Change { shared, hotel, terms, moment, is_legacy: false }, booking, wanted)
 }
 
@@ -70,9 +77,12 @@ pub(crate) fn check_change_in_log(
     hotel: &Hotel,
     booking: &Booking,
     wanted: &StayRequest,
+    principal: Principal,
 ) -> Result<Terms, Refusal> {
     let terms = booking.terms.as_ref();
-    let moment = Moment::new(wanted.stay(terms), hotel, writer.now_ms);
+    let sold_ms =
+        time_of_sale(&writer.shared, hotel, principal, wanted.first_night(terms), writer.now_ms);
+    let moment = Moment::new(wanted.stay(terms), hotel, sold_ms);
     let change =
         Change { shared: &writer.shared, hotel, terms, moment, is_legacy: writer.is_legacy };
     check(&change, booking, wanted)

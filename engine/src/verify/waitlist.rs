@@ -11,6 +11,7 @@ use crate::command::Principal;
 use crate::event::Event;
 use crate::hold::{Record, Terms};
 use crate::ids::{HotelIx, WaitId};
+use crate::rules::Feature;
 use crate::state::Writer;
 use crate::waitlist::{Entry, Status};
 
@@ -109,12 +110,16 @@ const fn may_follow(before: Status, after: Status) -> bool {
     }
 }
 
-/// Checks that nobody who came earlier still waits for the same stay and rooms.
+/// Checks that nobody who came earlier still waits for the same stay and rooms, unless their quota
+/// may be the reason.
 fn check_turn(offered: &Entry, writer: &Writer, findings: &mut Findings) {
     for id in writer.waiting().before(offered.wish.hotel, offered.number) {
         let Some(entry) = writer.shared.waitlist.get(&id) else { continue };
         let (stay, lines) = (entry.wish.stay, &entry.wish.lines);
-        if stay == offered.wish.stay && *lines == offered.wish.lines {
+        let may_be_over_quota = writer.shared.has(Feature::UnpaidQuota)
+            && !entry.wish.principal.is_staff()
+            && entry.wish.principal != offered.wish.principal;
+        if !may_be_over_quota && stay == offered.wish.stay && *lines == offered.wish.lines {
             let expected = format!("after {}", entry.id);
             findings.add(named(offered.id, "turn"), expected, "before");
         }

@@ -467,12 +467,24 @@ impl Model {
 
     /// Today's date at a hotel.
     fn today_at(&self, hotel: &Hotel) -> u16 {
+        Self::date_at(hotel, self.now)
+    }
+
+    /// Until 06:00, staff deal with the nights before today as at the end of yesterday.
+    fn time_of_sale(&self, hotel: &Hotel, principal: Principal, first: u16) -> u64 {
+        let today = self.today_at(hotel);
+        let is_late = self.has_rules(3) && principal.is_staff() && first < today;
+        let mut ends_of_hours = (0..6).map(|back| (self.now / HOUR - back) * HOUR - 1);
+        ends_of_hours.find(|&at| is_late && Self::date_at(hotel, at) < today).unwrap_or(self.now)
+    }
+
+    fn date_at(hotel: &Hotel, now: u64) -> u16 {
         let hours = crate::world::traffic::ZONES
             .iter()
             .find(|zone| zone.0 == hotel.draft.zone)
             .expect("a zone of the test's own")
             .1;
-        ((self.now as i64 + hours * HOUR as i64) / DAY as i64) as u16
+        ((now as i64 + hours * HOUR as i64) / DAY as i64) as u16
     }
 
     /// Compares every night of the window, for every room type and plan.

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use holdfast_engine::command::{AddPromo, ChangePromo, Hold, RemovePromo};
+use holdfast_engine::command::{AddPromo, Along, ChangePromo, Hold, RemovePromo, SetVersion};
 use holdfast_engine::ids::{HotelIx, PartnerId, PromoId};
 use holdfast_engine::limits::{
     MAX_STAY_MAX, PRICE_MAX, PROMO_CODE_BYTES_MAX, PROMO_HOTELS_MAX, PROMOS_PER_PARTNER_MAX,
@@ -11,8 +11,9 @@ use holdfast_engine::money::{Amount, Currency};
 use holdfast_engine::promo::{Period, PromoCode, PromoDraft, PromoRequest};
 use holdfast_engine::quote::Discount;
 use holdfast_engine::refusal::{Blocker, Layer, Reason};
-use holdfast_engine::{Code, Night, Outcome, Principal, Verb};
+use holdfast_engine::{Bounds, Code, Night, Outcome, Principal, Verb, Versioned};
 
+use super::registry::{along, reload};
 use super::{Is::*, play};
 use crate::world::{ADMIN, DAY, GUEST, OWNER, PARTNER, Product, RIVAL, World, drafts, night, stay};
 
@@ -269,4 +270,27 @@ fn places() -> BTreeSet<&'static str> {
 #[test]
 fn the_number_of_promotions_is_limited_and_old_ones_make_room() {
     places();
+}
+
+#[test]
+fn an_expired_hold_frees_its_use_at_once_although_its_hotel_has_another_partner() {
+    for (version, from_snapshot, refusal) in
+        [(2, false, Some(Code::PromoExhausted)), (3, false, None), (3, true, None)]
+    {
+        let (mut world, sold) = World::open(9);
+        let kept = world.product();
+        world.offer(kept, 0, 9, 9, 100_000);
+        world.run(Verb::SetVersion(SetVersion { of: Versioned::Rules, version }));
+        world.run(Verb::AddPromo(add(1, "N", PromoDraft { uses_max: Some(1), ..drafts::promo() })));
+        let first = wish(&mut world, sold, 5, 2, "N");
+        assert_eq!(world.run(Verb::Hold(first)).refusal(), None);
+        let version = world.reader.hotel(sold.hotel).unwrap().version;
+        along(&mut world, Along::Transfer { hotel: sold.hotel, version, to: RIVAL });
+        if from_snapshot {
+            reload(&mut world, Bounds::default());
+        }
+        world.now += DAY;
+        let second = wish(&mut world, kept, 5, 2, "N");
+        assert_eq!(world.run(Verb::Hold(second)).refusal().map(|it| it.code), refusal);
+    }
 }

@@ -28,7 +28,7 @@ fn run(world: &mut World, transact: Transact) -> Outcome {
     world.run(Verb::Transact(transact.into()))
 }
 
-fn along(world: &mut World, along: Along) -> Outcome {
+pub fn along(world: &mut World, along: Along) -> Outcome {
     run(world, Transact { along: Some(along), ..Transact::default() })
 }
 

@@ -6,7 +6,7 @@ use holdfast_engine::ari::Change;
 use holdfast_engine::block::{BlockDraft, BlockLine};
 use holdfast_engine::command::{
     AddBlock, BeginPayment, DeclinePayment, Extend, Hold, JoinWaitlist, LeaveWaitlist, Release,
-    ReleaseBlock,
+    ReleaseBlock, SetVersion,
 };
 use holdfast_engine::hold;
 use holdfast_engine::ids::{BlockId, HoldId, HotelIx, WaitId};
@@ -16,7 +16,7 @@ use holdfast_engine::limits::{
 use holdfast_engine::money::Amount;
 use holdfast_engine::stay::Stay;
 use holdfast_engine::waitlist::Status;
-use holdfast_engine::{Code, Command, Outcome, Principal, Verb};
+use holdfast_engine::{Code, Command, Outcome, Principal, Verb, Verifier, Versioned};
 
 use super::{Is::*, play};
 use crate::world::{
@@ -387,4 +387,28 @@ fn an_offer_keeps_its_remaining_time_after_a_declined_payment() {
     let decline = DeclinePayment { hold, principal, intent: 5 };
     world.run(Verb::DeclinePayment(decline));
     assert_eq!(world.reader.hold(hold).unwrap().expires_ms, expires);
+}
+
+#[test]
+fn a_guest_whose_quota_is_used_up_is_passed_over_and_that_is_no_damage() {
+    let (mut world, product) = World::open(20);
+    world.run(Verb::SetVersion(SetVersion { of: Versioned::Rules, version: 3 }));
+    let held = world.hold(product, stay(3, 1), 20);
+    let elsewhere = Hold { principal: SECOND, ..world.wish(product, stay(9, 1), 20) };
+    world.run(Verb::Hold(elsewhere));
+    let first = wait(&mut world, product, stay(3, 1), 1);
+    let mut later = wish(&mut world, product, stay(3, 1), 1);
+    later.wish.principal = GUEST;
+    world.run(Verb::JoinWaitlist(later.clone()));
+    let mut verifier = Verifier::new(0);
+    let events = world.take_events();
+    verifier.after(&world.writer, &events);
+    release(&mut world, held);
+    assert_eq!(
+        (status(&world, first), offer(&world, later.id)),
+        (Status::Waiting, Some(later.wish.id))
+    );
+    let events = world.take_events();
+    verifier.after(&world.writer, &events);
+    assert_eq!(verifier.found(), 0, "{:?}", verifier.findings());
 }

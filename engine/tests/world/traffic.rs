@@ -451,7 +451,7 @@ impl Traffic {
 
     /// Mostly one of the newest that exist.
     fn some_hold(&self, dice: &mut Dice, reader: &Reader) -> HoldId {
-        if dice.one_in(12)
+        if dice.one_in(4)
             && let Some(offer) = self.some_offer(dice, reader)
         {
             return offer;

@@ -87,7 +87,6 @@ fn rate_plan() -> RatePlanDraft {
         meal_plan: MealPlan::Breakfast,
         tax_inclusive: false,
         policy: Policy { tiers: Vec::new() }.into(),
-        // Nothing is paid or owed here, so no booking is held back from the archive.
         deposit: Deposit::PercentBp(0),
         rules: StayRules::default(),
         price_min: None,
@@ -163,11 +162,14 @@ pub fn hold(number: u128, days_ahead: u16) -> Hold {
 /// Books one night, `days_ahead` days after the start. Every third booking is cancelled.
 pub async fn book(node: &Node, number: u128, days_ahead: u16) {
     run(node, Verb::Hold(hold(number, days_ahead))).await;
+    let is_cancelled = number.is_multiple_of(3);
+    let total = node.reader().hold(HoldId(number)).unwrap().terms.total;
     let payment = Payment {
         intent: 0,
         method: "mock".into(),
         provider_reference: String::new(),
-        amount: Amount::ZERO,
+        // Nothing is owed in the end, so no booking is held back from the archive.
+        amount: if is_cancelled { Amount::ZERO } else { total },
         ledger: None,
     };
     let confirm = Confirm {
@@ -182,7 +184,7 @@ pub async fn book(node: &Node, number: u128, days_ahead: u16) {
         revive: false,
     };
     run(node, Verb::Confirm(confirm)).await;
-    if number.is_multiple_of(3) {
+    if is_cancelled {
         let booking = BookingId(number);
         run(node, Verb::Cancel(Cancel { booking, principal: ADMIN, version: None })).await;
     }

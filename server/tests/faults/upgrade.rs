@@ -22,11 +22,11 @@ use crate::faults::snapshots::{
 use crate::faults::trial::{Trial, alone};
 
 /// This build's versions of the command encoding, the time zone rules and the rules of apply.
-const OLD: [&str; 3] = ["2", "2026f", "2"];
+const OLD: [&str; 3] = ["2", "2026f", "3"];
 /// The same of the last release.
 const RELEASED: [&str; 3] = ["2", "2026f", "2"];
 /// The same of the next build.
-const NEW: [&str; 3] = ["3", "2099a", "3"];
+const NEW: [&str; 3] = ["3", "2099a", "4"];
 /// How often a hold can be extended by the rules of each build.
 const EXTENSIONS: [usize; 2] = [2, 3];
 
@@ -166,6 +166,13 @@ async fn a_cluster_of_the_last_release_is_upgraded_node_by_node_under_load() {
             assert_eq!((reply.status, reply.code().as_str()), (503, "engine.upgrading"));
         } else if node < 3 {
             keeps_versions(&trial, RELEASED).await;
+            // Until the switch, a node can go back, with the log and the snapshots of this build.
+            purge_up_to(&trial.nodes, trial.last_entry(node)).await;
+            trial.nodes.programs.insert(node, PathBuf::from(&released));
+            restart(&mut trial, node).await;
+            lead(&trial, node).await;
+            trial.nodes.programs.remove(&node);
+            restart(&mut trial, node).await;
         }
     }
     switches_to(&trial, OLD).await;

@@ -91,16 +91,14 @@ async fn a_key_keeps_its_answer_after_the_booking_is_archived() {
     let (guest, desk) = (app.guest("ann"), app.partner("chain"));
     let id = guest.books("k", &hotel.hold("2027-01-10", "2027-01-11", 1)).await.id();
     let arrival = format!("/v1/bookings/{id}/check-in");
-    desk.post(&arrival, "in", &json!({})).await.expect(200);
-    // The hotel reports the departure 31 days late, which is still allowed. It is 23:00 UTC, an
+    // The hotel reports the arrival 31 days late, which is still allowed. It is 23:00 UTC, an
     // hour before the booking leaves memory.
     app.wait((31 * 24 + 20) * HOUR_S);
-    let departure = format!("/v1/bookings/{id}/check-out");
-    let left = desk.post(&departure, "out", &json!({})).await.expect(200);
+    let first = desk.post(&arrival, "in", &json!({})).await.expect(200);
     wait_until_archived(&app, 2, &id).await;
-    let again = desk.post(&departure, "out", &json!({})).await.expect(200);
+    let again = desk.post(&arrival, "in", &json!({})).await.expect(200);
     assert!(again.is_replayed());
-    assert_eq!(again.body, left.body);
-    desk.post(&departure, "anew", &json!({})).await.refuses(409, "booking.state");
+    assert_eq!(again.body, first.body);
+    desk.post(&arrival, "anew", &json!({})).await.refuses(409, "booking.state");
     app.close().await;
 }

@@ -217,7 +217,7 @@ async fn a_booking_with_open_money_is_archived_only_once_that_is_settled() {
 
     let ended = till.report(&owed, "payment/refunded", &amount(300_000)).await.expect(200).body;
     assert_eq!(account(&ended), [300_000, 300_000, 0, 0, 0, 0]);
-    wait_until_archived(&till.app, 1, &owed).await;
+    wait_until_archived(&till.app, 48, &owed).await;
     till.app.close().await;
 }
 

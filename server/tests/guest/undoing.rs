@@ -3,7 +3,9 @@
 use holdfast_testkit::nodes::until;
 use serde_json::{Value, json};
 
-use crate::guest::test_node::{Caller, Hotel, TestNode};
+use crate::guest::cards::amount;
+use crate::guest::test_node::{Caller, Hotel, TestNode, merged};
+use crate::guest::walk_ins::walk_in;
 use crate::guest::who_pays::{amounts, by_card, open_till};
 
 /// The rooms that are sold on the first three nights.
@@ -80,4 +82,32 @@ async fn a_card_pays_again_what_an_undone_no_show_has_refunded() {
     assert_eq!(amounts(&earnings, ["earned", "received", "refunded"]), [300_000, 500_000, 200_000]);
     assert_eq!(amounts(&earnings, ["no_show_fees", "waived_fees", "owed_to_guest"]), [0; 3]);
     till.app.close().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn forgiving_the_fee_of_a_no_show_does_not_forgive_the_stay_after_an_undo() {
+    let app = TestNode::open().await;
+    let hotel = app.hotel("Kind", (1, 2), |_| {}).await;
+    let desk = app.partner("chain");
+    let stay = hotel.hold("2027-01-10", "2027-01-12", 1);
+    let path = desk.books_with(&stay, &walk_in("Lek")).await.expect(201).location();
+    let goodwill = merged(&amount(100_000), &json!({"reason": "The flight was cancelled."}));
+    for (step, body, owed) in [
+        ("payment/received", amount(100_000), 200_000),
+        // This one is about the stay, and remains.
+        ("payment/write-off", amount(10_000), 190_000),
+        ("no-show", json!({}), 190_000),
+        ("payment/write-off", amount(190_000), 0),
+        ("refunds", goodwill, 0),
+        ("payment/refunded", amount(100_000), 0),
+        ("undo", json!({}), 290_000),
+        ("check-in", json!({}), 290_000),
+        ("check-out", json!({}), 290_000),
+        ("payment/write-off", amount(90_000), 200_000),
+        ("undo", json!({}), 200_000),
+    ] {
+        let booking = desk.post_once(&format!("{path}/{step}"), &body).await.expect(200).body;
+        assert_eq!(amounts(&booking["payment"], ["owed_by_guest"]), [owed], "{step}");
+    }
+    app.close().await;
 }

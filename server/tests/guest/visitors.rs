@@ -10,7 +10,7 @@ use serde_json::{Value, json};
 use crate::guest::cards::GUEST;
 use crate::guest::test_node::{Answer, Caller, TestNode, booking};
 
-async fn visitor(app: &TestNode) -> Caller {
+pub async fn visitor(app: &TestNode) -> Caller {
     app.device(app.nobody().auth("guest", json!({})).await.expect(200)).caller
 }
 

@@ -388,6 +388,7 @@ impl Writer {
         if hold.is_live() {
             self.list_live(hold.terms.hotel, hold.expires_ms, hold.terms.id);
             self.agent_holds.add(&hold.terms);
+            self.promo_holds.add(&hold.terms);
         }
         self.holds_count += 1;
         self.owners.add(hold.terms.principal.owner(), Kept::Holds);
@@ -409,7 +410,7 @@ impl Writer {
         self.shared.arrivals.add(terms.hotel, terms.stay(), booking.id);
         self.check_outs.add(terms.check_out, booking.id);
         if booking.is_unsettled() {
-            self.shared.lookups.unsettled.set((), booking.id, true);
+            self.shared.lookups.set_money(&booking, true);
         }
         self.shared.bookings.add(booking.id, booking);
         true

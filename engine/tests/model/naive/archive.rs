@@ -1,5 +1,6 @@
 //! Archiving in the model: old bookings leave memory in the documented order.
 
+use holdfast_engine::booking::Status;
 use holdfast_engine::command::Archive;
 use holdfast_engine::ids::BookingId;
 use holdfast_engine::{Code, Reader};
@@ -20,11 +21,22 @@ impl Model {
             return Code::Malformed.into();
         }
         let over = |check_out: u16| check_out + verb.days <= self.window.0;
+        let has_just_ended = |status| match status {
+            Status::Cancelled(end) | Status::NoShow(end) => end.at_ms.night().0 >= self.window.0,
+            Status::CheckedOut(left) => left.at_ms.night().0 >= self.window.0,
+            Status::Confirmed | Status::CheckedIn => false,
+        };
         let mut due: Vec<_> = self
             .bookings
             .iter()
             .filter(|(_, booking)| over(booking.hold.check_out))
             .filter(|(_, booking)| !(self.has_rules(2) && booking.has_open_money()))
+            .filter(|(_, booking)| {
+                !(self.has_rules(3)
+                    && (booking.owes_stay_beyond(0)
+                        || has_just_ended(booking.status)
+                        || booking.ledger.has_entry_since(self.window.0)))
+            })
             .map(|(&id, booking)| (booking.hold.check_out, part(id), id))
             .collect();
         due.sort_unstable();

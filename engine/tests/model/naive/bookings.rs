@@ -82,7 +82,8 @@ impl Model {
         if verb.version.is_some_and(|version| version != booking.version) {
             return Code::VersionMismatch.into();
         }
-        if today(&booking, self.now) > booking.hold.check_in {
+        let has_no_deadline = self.has_rules(3) && verb.principal.is_staff();
+        if today(&booking, self.now) > booking.hold.check_in && !has_no_deadline {
             return Code::BookingState.into();
         }
         let fee = self.cancellation_fee(&booking);
@@ -135,7 +136,11 @@ impl Model {
             Err(answer) => return answer,
         };
         let noon = u64::from(hotel.draft.check_out_minute) * 60_000;
-        let until = midnight(&booking, booking.hold.check_out) + noon;
+        let until = if self.has_rules(3) {
+            u64::MAX
+        } else {
+            midnight(&booking, booking.hold.check_out) + noon
+        };
         if self.now < midnight(&booking, booking.hold.check_in) || self.now >= until {
             return Code::BookingState.into();
         }
@@ -181,7 +186,7 @@ impl Model {
         if !self.has_rules(2) {
             return Code::Malformed.into();
         }
-        let Some(booking) = self.bookings.get(&verb.booking).cloned() else {
+        let Some(mut booking) = self.bookings.get(&verb.booking).cloned() else {
             return Code::NotFound.into();
         };
         if !acts(verb.principal, self.hotels[booking.hold.hotel as usize].partner) {
@@ -195,8 +200,12 @@ impl Model {
         if verb.version.is_some_and(|version| version != booking.version) {
             return Code::VersionMismatch.into();
         }
-        if self.now > midnight(&booking, booking.hold.check_out) + 48 * HOUR {
+        let has_no_deadline = self.has_rules(3) && booking.status == Status::CheckedIn;
+        if self.now > midnight(&booking, booking.hold.check_out) + 48 * HOUR && !has_no_deadline {
             return Code::BookingState.into();
+        }
+        if self.has_rules(3) && matches!(booking.status, Status::NoShow(_)) {
+            booking.ledger.reverse_corrections(booking.version, self.now);
         }
         let blockers = self.resold_nights(&booking);
         if !blockers.is_empty() {

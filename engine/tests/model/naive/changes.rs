@@ -78,10 +78,17 @@ impl Model {
         if guest.as_ref().is_some_and(|sealed| !self.has_room_for_guest(sealed.guest)) {
             return Code::CapacityReached.into();
         }
-        let hold = match self.terms_after(&booking, &verb.wanted) {
+        let first =
+            verb.wanted.check_in.map_or(u16::MAX, |night| night.0).min(booking.hold.check_in);
+        let now =
+            self.time_of_sale(&self.hotels[booking.hold.hotel as usize], verb.principal, first);
+        let hold = match self.terms_after(&booking, &verb.wanted, now) {
             Ok(hold) => hold,
             Err(answer) => return answer,
         };
+        if let Some(no) = self.change_over_quota(verb.principal, &booking, &hold) {
+            return Answer::Refused(no);
+        }
         if verb.expected_total.is_some_and(|expected| expected != Amount(hold.total)) {
             return price_changed(hold.total);
         }
@@ -100,13 +107,18 @@ impl Model {
         answer
     }
 
-    fn terms_after(&self, booking: &Booking, wanted: &StayRequest) -> Result<Hold, Answer> {
+    fn terms_after(
+        &self,
+        booking: &Booking,
+        wanted: &StayRequest,
+        now: u64,
+    ) -> Result<Hold, Answer> {
         let before = &booking.hold;
         let check_in = wanted.check_in.map_or(before.check_in, |night| night.0);
         let check_out = wanted.check_out.map_or(before.check_out, |night| night.0);
         let after = Hold { check_in, check_out, ..before.clone() };
         let rooms = rooms(&before.lines, wanted.lines.as_deref());
-        let today = self.today_at(&self.hotels[before.hotel as usize]);
+        let today = Self::date_at(&self.hotels[before.hotel as usize], now);
         let has_come = match booking.status {
             Status::Confirmed => today > before.check_in,
             Status::CheckedIn => true,
@@ -122,10 +134,10 @@ impl Model {
         {
             return Err(Code::BookingState.into());
         }
-        if let Some(code) = self.change_of_dates(before, &after) {
+        if let Some(code) = self.change_of_dates(before, &after, today) {
             return Err(code.into());
         }
-        let blockers = self.change_blockers(before, &after, &rooms).ok_or(Code::NotFound)?;
+        let blockers = self.change_blockers(before, &after, &rooms, now).ok_or(Code::NotFound)?;
         if !blockers.is_empty() {
             return Err(refuse(&blockers));
         }
@@ -156,9 +168,8 @@ impl Model {
         Ok(lines)
     }
 
-    fn change_of_dates(&self, before: &Hold, after: &Hold) -> Option<Code> {
+    fn change_of_dates(&self, before: &Hold, after: &Hold, today: u16) -> Option<Code> {
         let hotel = &self.hotels[before.hotel as usize];
-        let today = self.today_at(hotel);
         let moves_in = before.check_in != after.check_in;
         let moves_out = before.check_out != after.check_out;
         let longer = after.nights().len() > before.nights().len();
@@ -173,7 +184,13 @@ impl Model {
     }
 
     /// All blockers of what is new. `None` if a line names something unknown.
-    fn change_blockers(&self, before: &Hold, after: &Hold, all: &[Rooms]) -> Option<Vec<Blocker>> {
+    fn change_blockers(
+        &self,
+        before: &Hold,
+        after: &Hold,
+        all: &[Rooms],
+        now: u64,
+    ) -> Option<Vec<Blocker>> {
         let mut found = Vec::new();
         let stay = (after.check_in, after.check_out);
         let new_night = |night: u16| !before.nights().contains(&night);
@@ -184,7 +201,7 @@ impl Model {
             found.push(Blocker { reason: Reason::HotelNotLive, layer, night });
         }
         for rooms in all {
-            let blockers = self.line_blockers(before.hotel, &rooms.wish, stay)?;
+            let blockers = self.line_blockers(before.hotel, &rooms.wish, stay, now)?;
             found.extend(blockers.into_iter().filter(|blocker| {
                 rooms.kept.is_none()
                     || match blocker.reason {

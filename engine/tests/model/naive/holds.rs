@@ -91,7 +91,7 @@ impl Model {
     }
 
     fn priced(&self, wish: &Wish) -> Result<(Vec<Line>, i64), Answer> {
-        self.priced_for(wish, true)
+        self.priced_for(wish, || self.over_quota(wish).or_else(|| self.over_shares(wish)))
     }
 
     /// The lines with their prices, and the total, if there are no blockers. `counted`: whether the
@@ -99,7 +99,7 @@ impl Model {
     pub(super) fn priced_for(
         &self,
         wish: &Wish,
-        counted: bool,
+        over_quota: impl Fn() -> Option<No>,
     ) -> Result<(Vec<Line>, i64), Answer> {
         let hotel = self.hotels.get(wish.hotel.at()).ok_or(Code::NotFound)?;
         if wish.principal.is_staff() && !acts(wish.principal, hotel.partner) {
@@ -115,7 +115,7 @@ impl Model {
         if !blockers.is_empty() {
             return Err(refuse(&blockers));
         }
-        if let Some(no) = self.over_quota(wish).filter(|_| counted) {
+        if let Some(no) = over_quota() {
             return Err(Answer::Refused(no));
         }
         if let Some(no) = self.duplicate(wish) {
@@ -184,11 +184,13 @@ impl Model {
 
     fn dates(&self, hotel: &Hotel, wish: &Wish) -> Option<Code> {
         let (check_in, check_out) = (wish.stay.check_in.0, wish.stay.check_out.0);
+        let today =
+            Self::date_at(hotel, self.time_of_sale(hotel, wish.principal, wish.stay.check_in.0));
         if check_out <= check_in {
             Some(Code::StayTooShort)
         } else if check_out - check_in > hotel.draft.max_stay {
             Some(Code::StayTooLong)
-        } else if check_in < self.today_at(hotel) {
+        } else if check_in < today {
             Some(Code::StayInPast)
         } else if check_out > self.window.1 {
             Some(Code::StayBeyondHorizon)
@@ -212,7 +214,8 @@ impl Model {
             }
             *wanted.entry(line.room_type.0).or_default() += i64::from(line.quantity);
             let stay = (check_in.0, check_out.0);
-            found.extend(self.line_blockers(wish.hotel.0, line, stay)?);
+            let now = self.time_of_sale(hotel, wish.principal, wish.stay.check_in.0);
+            found.extend(self.line_blockers(wish.hotel.0, line, stay, now)?);
         }
         found.extend(self.promo_blockers(hotel, wish));
         for (room_type, rooms) in wanted {
@@ -273,6 +276,7 @@ impl Model {
         hotel: u32,
         line: &HoldLine,
         (check_in, check_out): (u16, u16),
+        now: u64,
     ) -> Option<Vec<Blocker>> {
         let room_type = self.room_types.get(line.room_type.at())?;
         let plan = self.plans.get(line.rate_plan.at())?;
@@ -292,7 +296,8 @@ impl Model {
         if is_small {
             add(Reason::TooManyGuests, Layer::RoomType(line.room_type), check_in);
         }
-        for (reason, night) in self.rate_reasons(hotel, line.rate_plan, (check_in, check_out)) {
+        for (reason, night) in self.rate_reasons(hotel, line.rate_plan, (check_in, check_out), now)
+        {
             add(reason, Layer::RatePlan(line.rate_plan), night);
         }
         for night in (check_in..check_out).filter(|_| !is_small) {

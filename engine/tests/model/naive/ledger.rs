@@ -108,6 +108,29 @@ impl Ledger {
         Debts { to_guest, by_guest: (cost - (kept - to_guest) - forgiven).max(0) }
     }
 
+    /// Whether a person has entered a step on this date or later.
+    pub fn has_entry_since(&self, date: u16) -> bool {
+        let mut recent = self.steps.iter().filter(|step| step.at_ms.night().0 >= date);
+        recent.any(|step| step.by_hand || CORRECTIONS.contains(&step.kind))
+    }
+
+    /// Reverses the goodwill and the write-offs of this version of the booking.
+    pub fn reverse_corrections(&mut self, version: u32, now: u64) {
+        for number in 0..self.steps.len() {
+            let Some(step) = self.counted(number) else { continue };
+            if CORRECTIONS.contains(&step.kind) && step.first_version == version {
+                self.steps.push(Step {
+                    of: Some(number as u8),
+                    at_ms: LogTimeMs(now),
+                    first_version: version,
+                    last_version: version,
+                    ..Step::new(Kind::Reversal, State::Done, step.amount)
+                });
+                self.revision += 1;
+            }
+        }
+    }
+
     /// Whether the step may be written under this number.
     fn accepts(&self, number: usize, step: &Step) -> bool {
         if let Some(earlier) = self.steps.get(number) {
@@ -129,6 +152,26 @@ impl Ledger {
 }
 
 impl Booking {
+    /// Whether it is neither cancelled nor over, and its guest owes more than `later`.
+    pub fn owes_stay_beyond(&self, later: i64) -> bool {
+        let debts = self.ledger.debts(self.hold.total.max(self.fee_floor));
+        self.is_active() && debts.to_guest == 0 && debts.by_guest > later
+    }
+
+    fn is_active(&self) -> bool {
+        matches!(self.status, Status::Confirmed | Status::CheckedIn)
+    }
+
+    pub fn has_unpaid_change(&self) -> bool {
+        let deposits =
+            self.hold.lines.iter().filter(|_| !self.ledger.is_paid_at_hotel).map(money::deposit);
+        let later = self.hold.total.max(self.fee_floor) - deposits.sum::<i64>();
+        let mut steps = self.ledger.steps.iter();
+        let is_charged =
+            steps.any(|step| (step.kind, step.state) == (Kind::Charge, State::Pending));
+        self.version > 1 && self.is_active() && (is_charged || self.owes_stay_beyond(later))
+    }
+
     /// Whether a step is pending or anything is owed, except what is left to pay at check-out.
     pub fn has_open_money(&self) -> bool {
         let ledger = &self.ledger;

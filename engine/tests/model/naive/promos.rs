@@ -211,7 +211,11 @@ impl Model {
             None => Vec::new(),
             Some(promo) => {
                 let place = (wish.hotel, hotel);
-                promo.blockers(place, (check_in.0, check_out.0), self.today_at(hotel))
+                let today = Self::date_at(
+                    hotel,
+                    self.time_of_sale(hotel, wish.principal, wish.stay.check_in.0),
+                );
+                promo.blockers(place, (check_in.0, check_out.0), today)
             }
         }
     }

@@ -91,10 +91,11 @@ impl Model {
         hotel: &Hotel,
         plan: RatePlanIx,
         (check_in, check_out): (u16, u16),
+        now: u64,
     ) -> Vec<(Reason, u16)> {
         let length = check_out - check_in;
         let hours = ZONES.iter().find(|zone| zone.0 == hotel.draft.zone).unwrap().1;
-        let local = self.now as i64 + hours * HOUR as i64;
+        let local = now as i64 + hours * HOUR as i64;
         let ahead = i64::from(check_in) - local / DAY as i64;
         let short = |least: u8| length < u16::from(least);
         let long = |most: u8| length > u16::from(most);

@@ -62,7 +62,7 @@ impl Model {
     /// Quotas do not apply. The promotion must still exist, and afford the same discount.
     fn why_not_renewed(&self, hold: &Hold) -> Option<Answer> {
         let request = HoldRequest { promo: None, ..hold.repeated_request() };
-        if let Err(refusal) = self.priced_for(&request, false) {
+        if let Err(refusal) = self.priced_for(&request, || None) {
             return Some(refusal);
         }
         let taken = hold.promo?;

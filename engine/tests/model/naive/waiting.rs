@@ -133,12 +133,12 @@ impl Model {
         }
     }
 
-    /// The price of an offer: that of a hold, but the guest's quota does not apply.
+    /// The price of an offer: that of a hold, but without a share, and before rules 3 without a quota.
     fn offered(&self, wish: &Wish) -> Result<(Vec<super::Line>, i64), Answer> {
         if self.holds.contains_key(&wish.id) {
             return Err(Code::StateConflict.into());
         }
-        self.priced_for(wish, false)
+        self.priced_for(wish, || self.over_quota(wish).filter(|_| self.has_rules(3)))
     }
 
     pub(super) fn join_waitlist(&mut self, verb: &JoinWaitlist) -> Answer {
@@ -154,15 +154,18 @@ impl Model {
         if malformed {
             return Code::Malformed.into();
         }
-        if self.waiting.iter().any(|entry| entry.id == verb.id) {
+        if self.waiting.iter().any(|entry| entry.id == verb.id) || self.holds.contains_key(&wish.id)
+        {
             return Code::StateConflict.into();
         }
-        match self.offered(&wish) {
+        match self.priced_for(&wish, || None) {
             Ok(_) => return Code::WaitlistNotNeeded.into(),
             Err(Answer::Refused(no)) if no.code == Code::InventoryInsufficient => {}
             Err(answer) => return answer,
         }
-        if let Some(no) = self.duplicate(&wish) {
+        let too_much =
+            self.over_caps(wish.principal, wish.hotel.0, &[super::quota::size_of_wish(&wish)]);
+        if let Some(no) = too_much.filter(|_| self.has_rules(3)).or_else(|| self.duplicate(&wish)) {
             return Answer::Refused(no);
         }
         let waits = |entry: &&Entry| entry.status == Status::Waiting;

@@ -13,6 +13,7 @@ mod registry;
 
 use std::collections::{BTreeMap, VecDeque};
 
+use holdfast_engine::booking::{Sealed, WrappedKey};
 use holdfast_engine::civil::LogTimeMs;
 use holdfast_engine::command::{Along, ConfirmFeed, SetVersion, Transact};
 use holdfast_engine::event::Position;
@@ -27,6 +28,7 @@ use crate::world::ADMIN;
 pub enum RulesSwitch {
     #[default]
     AtStart,
+    /// The rules of the last release come halfway to that step.
     AtStep(usize),
     Never,
 }
@@ -41,11 +43,14 @@ impl RulesSwitch {
         }
     }
 
-    const fn is_due(self, step: usize) -> bool {
+    /// The version that begins at this step, if one does.
+    fn version_from(self, step: usize) -> Option<u32> {
+        let newest = Rules::newest().version();
         match self {
-            Self::AtStart => true,
-            Self::AtStep(first) => step >= first,
-            Self::Never => false,
+            Self::AtStart if step == 0 => Some(newest),
+            Self::AtStep(first) if step == first => Some(newest),
+            Self::AtStep(first) if step == first / 2 => Some(newest - 1),
+            _ => None,
         }
     }
 }
@@ -78,9 +83,9 @@ impl ServerTraffic {
 
     /// One step. `now` is the time of the entry that is being filled.
     pub fn step(&mut self, dice: &mut Dice, reader: &Reader, now: LogTimeMs) -> Step {
-        if !self.has_switched && self.switch.is_due(self.steps) {
+        if let Some(version) = self.switch.version_from(self.steps) {
             self.has_switched = true;
-            let switch = SetVersion { of: Versioned::Rules, version: Rules::newest().version() };
+            let switch = SetVersion { of: Versioned::Rules, version };
             self.queue.push_back(Command::plain(Verb::SetVersion(switch)));
         }
         if let Some(along) = self.scheduled.remove(&self.steps) {
@@ -103,14 +108,14 @@ impl ServerTraffic {
         self.base.has_agent = self.has_switched && dice.one_in(2);
         let mut step = self.base.step(dice, reader, now);
         if let Step::Send(command) = &mut step {
-            command.verb = self.with_cause(dice, command.verb.clone());
+            command.verb = self.with_cause(dice, with_key(command.verb.clone()));
         }
         step
     }
 
     /// The commands of one request; none if the world has nothing that it could be about.
     fn request(&mut self, dice: &mut Dice, reader: &Reader, now: LogTimeMs) -> Vec<Verb> {
-        let verbs = match dice.below(48) {
+        let verbs = match dice.below(52) {
             0..3 => self.purchase(dice, reader, now),
             3..5 => self.announce_transfer(dice, reader, now),
             5..7 => self.receive_transfer(dice, reader),
@@ -121,6 +126,7 @@ impl ServerTraffic {
             36..40 => self.moderation(dice, reader),
             40..43 => inventory::import(dice, reader, now),
             43..47 => self.cold_request(dice, reader),
+            47..51 => self.enlargement(dice, reader),
             _ => Some(vec![log_upkeep(dice, reader)]),
         };
         verbs.unwrap_or_default()
@@ -155,4 +161,15 @@ fn log_upkeep(dice: &mut Dice, reader: &Reader) -> Verb {
         reader: dice.of(&["mirror", "mirror", "webhooks", ""]).to_owned(),
         upto: index.map(Position::after_entry),
     })
+}
+
+/// The server never seals a guest's data with a key that the log does not get.
+fn with_key(mut verb: Verb) -> Verb {
+    let key_of = |sealed: &Sealed| WrappedKey { key: sealed.key, bytes: vec![7; 40] };
+    match &mut verb {
+        Verb::Confirm(confirm) => confirm.guest_key = Some(key_of(&confirm.guest)),
+        Verb::Modify(modify) => modify.guest_key = modify.guest.as_ref().map(key_of),
+        _ => {}
+    }
+    verb
 }

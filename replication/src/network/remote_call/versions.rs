@@ -119,7 +119,8 @@ mod tests {
     fn the_encoding_of_versions_never_changes() {
         let bytes = write_versions(&Has::new(&Able::default(), false));
         let (encoding, zones) = ([1, 1, 0, 2, 0, 0, 0], [2, 1, 0, 0x6E, 0x17, 0x03, 0x00]);
-        let usual = [&[3][..], &encoding, &zones, &[3, 2, 0, 1, 0, 0, 0, 2, 0, 0, 0]].concat();
+        let rules = [3, 3, 0, 1, 0, 0, 0, 2, 0, 0, 0, 3, 0, 0, 0];
+        let usual = [&[3][..], &encoding, &zones, &rules].concat();
         if holdfast_engine::trial::is_next_format() {
             assert_eq!(bytes[..2], usual[..2]);
         } else {

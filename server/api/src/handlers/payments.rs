@@ -17,7 +17,7 @@ use holdfast_http::reply::Reply;
 use holdfast_http::state::AppState;
 use holdfast_marketplace::bookings::view::current_booking;
 use holdfast_marketplace::payments::provider_webhooks::Signed;
-use holdfast_marketplace::{Done, clock};
+use holdfast_marketplace::{Done, clock, waits};
 use http::StatusCode;
 
 use super::Empty;
@@ -101,7 +101,10 @@ pub async fn of_hotel(
     Id(id): Id<HotelId>,
     Query(paging): Query<Paging>,
 ) -> Result<Reply, Problem> {
-    Ok(Reply::ok(&state.on_behalf_of(&caller).open_payments(id, &paging)?))
+    let app = state.app.clone();
+    let work =
+        async move { app.on_behalf_of(&caller).open_payments(id, &paging).map_err(Problem::from) };
+    Ok(Reply::ok(&waits::outside(state.lanes.bulk().run(work)).await?))
 }
 
 /// List what has to be refunded by hand

@@ -35,8 +35,8 @@ pub async fn find_bookings(
 
 /// Lock a user
 ///
-/// The user is signed out everywhere and cannot sign in. Their bookings and the API keys that they
-/// made stay. You cannot lock yourself.
+/// The user is signed out everywhere and cannot sign in. A guest's holds and waitlist entries end.
+/// Their bookings and the API keys that they made stay. You cannot lock yourself.
 #[utoipa::path(post, path = "/v1/admin/users/{id}/lock", request_body = Option<Empty>,
     params(("Idempotency-Key" = String, Header)),
     responses((status = 200, body = UserView)))]

@@ -247,7 +247,13 @@ fn own(operation: Operation) -> &'static [Codes] {
         CreateHold => &[DATES, STAY, TEXT, HOLD, &["hold.quota_exceeded"]],
         CreateHolds | CreateBookings => &[&["list.length"]],
         ExtendHold | ReleaseHold => &[HOLD_STATE],
-        JoinWaitlist => &[DATES, STAY, TEXT, HOLD, &["waitlist.limit", "waitlist.not_needed"]],
+        JoinWaitlist => &[
+            DATES,
+            STAY,
+            TEXT,
+            HOLD,
+            &["hold.quota_exceeded", "waitlist.limit", "waitlist.not_needed"],
+        ],
         LeaveWaitlist => &[&["waitlist.state"]],
         CreateBooking => &[
             GUEST,
@@ -265,6 +271,7 @@ fn own(operation: Operation) -> &'static [Codes] {
             STAY,
             DATES,
             CAUSE,
+            &["hold.quota_exceeded"],
             &["list.length", "list.too_long", "rate_plan.not_found", "room_type.not_found"],
         ],
         CancelBooking => &[CAUSE, TEXT, &["price.changed"]],

@@ -6,6 +6,7 @@ mod nearest;
 pub mod preview;
 mod request;
 pub mod view;
+mod withdrawal;
 
 use std::sync::Arc;
 
@@ -18,7 +19,9 @@ use holdfast_engine::hold::{Hold, Terms};
 use holdfast_engine::ids::HoldId;
 use holdfast_engine::{Code, Command, Idempotency, Outcome, Verb};
 
-pub(crate) use self::request::{check_offered, expected_in, hold_line, rate_plan_of};
+pub(crate) use self::request::{
+    check_offered, expected_in, explain_quota, hold_line, rate_plan_of,
+};
 use crate::app::{Applied, Done, OnBehalfOf};
 use crate::idempotency::Begun;
 use crate::stages::{self, Stage};

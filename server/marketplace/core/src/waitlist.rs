@@ -13,6 +13,7 @@ use holdfast_engine::waitlist::Entry;
 use holdfast_engine::{Command, Idempotency, Outcome, Verb};
 
 use crate::app::{Applied, Done, OnBehalfOf};
+use crate::holds::explain_quota;
 
 impl OnBehalfOf<'_> {
     /// Joins the hotel's waitlist for the rooms in `draft`; an offer is valid for `draft.ttl_s`
@@ -27,7 +28,13 @@ impl OnBehalfOf<'_> {
             let id = WaitId(self.app.mint(request.hotel.id.group()));
             Ok::<_, Error>(Verb::JoinWaitlist(JoinWaitlist { id, wish: request.hold }))
         };
-        entry_of(self.app.submit_keyed(key, join).await?)
+        let mut joined = self.app.submit_keyed(key, join).await;
+        if let Err(Error::Refused(refused)) = &mut joined
+            && let Some(hotel) = draft.hotel.and_then(|id| self.app.reader().hotel_by_id(id))
+        {
+            explain_quota(self.app, refused, &hotel, true);
+        }
+        entry_of(joined?)
     }
 
     /// The entry, if the caller made it or manages the hotel.

@@ -169,8 +169,8 @@ impl Identity {
         changed.await
     }
 
-    /// Locks an account and ends its sessions and invitations, or unlocks it and forgets its wrong
-    /// passwords.
+    /// Locks an account and ends its sessions, invitations, holds and waitlist entries, or unlocks it
+    /// and forgets its wrong passwords.
     pub async fn set_locked(
         &self,
         by: &Principal,
@@ -197,7 +197,12 @@ impl Identity {
             Ok::<_, Error>(())
         });
         let applied = applied.await?;
-        Ok(applied.with(self.opened(User { is_locked, ..self.user(id)? })?))
+        let user = self.user(id)?;
+        // A retry finishes this too, unless the account was unlocked meanwhile.
+        if user.is_locked {
+            self.app.withdraw_guest(id).await?;
+        }
+        Ok(applied.with(self.opened(User { is_locked, ..user })?))
     }
 
     /// Gives a user any role; for operators, who may leave an organisation without an owner.

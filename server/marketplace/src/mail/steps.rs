@@ -178,7 +178,7 @@ fn sentences(words: Words, step: &Step) -> [&'static str; 2] {
         }
         (Kind::Reversal, _) => [
             words.t("Entry corrected"),
-            words.t("An entry of this amount was a mistake, and no longer counts."),
+            words.t("An entry of this amount was taken back, and no longer counts."),
         ],
     }
 }

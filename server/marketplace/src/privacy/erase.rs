@@ -6,12 +6,10 @@
 
 use holdfast_api_types::error::Thing;
 use holdfast_api_types::principal::Principal;
-use holdfast_engine::command::{Along, LeaveWaitlist};
+use holdfast_engine::command::Along;
 use holdfast_engine::hold::Status as HoldStatus;
 use holdfast_engine::ids::{BookingId, InvitationId, UserId};
 use holdfast_engine::registry::{Note, Topic};
-use holdfast_engine::waitlist::Entry;
-use holdfast_engine::{Command, Principal as Booker, Verb};
 
 use crate::accounts::{AccountError, Identity};
 use crate::erasure::Erasure;
@@ -37,8 +35,6 @@ pub enum Named<'a> {
 pub(crate) struct Traces {
     letters: Vec<u128>,
     invitations: Vec<InvitationId>,
-    /// The entries that are open.
-    waitlist: Vec<LeaveWaitlist>,
 }
 
 impl Marketplace {
@@ -115,7 +111,7 @@ impl Privacy {
                 write(&self.identity, transaction, id, &step, &traces)
             });
             done = Some(erased.await?);
-            self.leave_waitlists(&traces).await;
+            self.free_rooms(&step).await;
         }
         Ok(done.ok_or(Thing::User)?.with(erasure))
     }
@@ -152,7 +148,7 @@ impl Privacy {
             None => write(&self.identity, transaction, id, erasure, &traces),
         });
         erased.await?;
-        self.leave_waitlists(&traces).await;
+        self.free_rooms(erasure).await;
         Ok(())
     }
 
@@ -182,23 +178,17 @@ impl Privacy {
     fn traces(&self, erasure: &Erasure) -> Traces {
         let owned = erasure.owns_address.then_some(erasure.address).into_iter();
         let invitations = owned.flat_map(|address| self.identity.invitations_to(address));
-        let entries = erasure
-            .user
-            .into_iter()
-            .flat_map(|user| self.app.reader().waitlist_entries_by(Booker::Guest(user.0)));
-        let leave = |entry: &Entry| LeaveWaitlist { id: entry.id, principal: entry.wish.principal };
         Traces {
             letters: self.mailer.letters_to(erasure.address).take(ERASED_RECORDS_MAX).collect(),
             invitations: invitations.map(|(it, _)| it.id).take(ERASED_RECORDS_MAX).collect(),
-            waitlist: entries.filter(|entry| entry.is_open()).map(|it| leave(&it)).collect(),
         }
     }
 
-    /// Spares the hotels offers that nobody can book. An entry has no personal data and ends by
-    /// itself, so a failure is ignored.
-    async fn leave_waitlists(&self, traces: &Traces) {
-        for leave in &traces.waitlist {
-            let _ = self.app.submit(Command::plain(Verb::LeaveWaitlist(*leave)), None).await;
+    /// Holds and waitlist entries have no personal data and end by themselves, so a failure is
+    /// ignored.
+    async fn free_rooms(&self, erasure: &Erasure) {
+        if let Some(user) = erasure.user {
+            let _ = self.app.withdraw_guest(user).await;
         }
     }
 }

@@ -104,7 +104,7 @@ impl Privacy {
             let read = self.app.node().look_up_bookings(lookup, |booking| {
                 if person.has(&booking) && seen.insert(booking.id) {
                     found.has_open_money |=
-                        booking.has_open_money() && reader.booking(booking.id).is_some();
+                        booking.has_open_money_after_stay() && reader.booking(booking.id).is_some();
                     self.add(&mut found, booking);
                 }
             });

@@ -296,6 +296,9 @@ impl Run {
         assert_eq!(sums.kept(), at_provider + in_hand, "the provider's books");
         model.check_open(to_refund, due, self.today);
 
+        // After the departure, the list does not wait for a check-out.
+        let is_overdue = self.today > model.check_out && to_refund == 0;
+        let due = if is_overdue { model.expected().owed_by_guest } else { due };
         let has_left = model.status == Status::CheckedOut;
         self.reach("listed to refund", to_refund > 0);
         self.reach("listed as due", due > 0);

@@ -3,7 +3,7 @@
 use holdfast_engine::catalogue::HotelStatus;
 use holdfast_engine::command::{AddPartner, Along, SetHotelStatus, Withhold};
 use holdfast_engine::ids::{HotelIx, PartnerId, RoomTypeIx};
-use holdfast_engine::{Reader, Verb};
+use holdfast_engine::{Feature, Reader, Verb};
 
 use super::{Dice, ServerTraffic, Traffic, registry, transaction};
 use crate::world::{PARTNER, RIVAL};
@@ -53,14 +53,15 @@ impl ServerTraffic {
         Some(vec![registry::with_record(dice, reader, along)])
     }
 
-    /// Avoids hotels where a hold may use a promotion. After a transfer, the engine counts such a
-    /// hold against the old partner's promotion until it is swept, and the model until it expires.
+    /// The released rules count a hold against the old partner's promotion until it is swept, and
+    /// the model until it expires. So under them no hotel moves while a hold may use a promotion.
     fn hotel_transfer(&self, dice: &mut Dice, reader: &Reader) -> Along {
         let is_entry_empty = reader.applied_index() != self.previous_index;
         let mut holds = self.base.holds.iter().filter_map(|&id| reader.hold(id));
         let has_promo = holds.any(|hold| hold.is_live() && hold.terms.promo().is_some());
+        let may_move = reader.has(Feature::PromoFollowsHolds) || (is_entry_empty && !has_promo);
         // The fourth hotel never sells anything.
-        let hotel = HotelIx(if is_entry_empty && !has_promo { dice.u16(3).into() } else { 3 });
+        let hotel = HotelIx(if may_move { dice.u16(3).into() } else { 3 });
         let current = reader.hotel(hotel).map_or(1, |found| found.version);
         let version = current - u32::from(dice.one_in(6));
         let to = dice.of(&[PARTNER, PARTNER, RIVAL, RIVAL, PartnerId(999)]);

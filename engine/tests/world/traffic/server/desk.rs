@@ -10,8 +10,9 @@ use holdfast_engine::money::Amount;
 use holdfast_engine::stay::StayRequest;
 use holdfast_engine::{Reader, Verb};
 
-use super::{Dice, ServerTraffic, Traffic, inventory};
+use super::{Dice, ServerTraffic, Traffic, inventory, with_key};
 use crate::world::changes::change;
+use crate::world::{Product, hold_line};
 
 impl ServerTraffic {
     /// Mostly one of the two newest, so that several things happen to the same booking.
@@ -40,10 +41,37 @@ impl ServerTraffic {
             (Status::CheckedOut(_) | Status::NoShow(_), 0..3) => {
                 return Some(vec![withdraw_last_night(reader, &found)?, undo]);
             }
-            (_, 9) => self.base.modify(dice, reader),
+            (_, 9) => with_key(self.base.modify(dice, reader)),
             _ => undo,
         };
         Some(vec![self.with_cause(dice, verb)])
+    }
+
+    /// The hotel puts many rooms on sale, and a guest adds some of them or a night to a booking.
+    pub(super) fn enlargement(&self, dice: &mut Dice, reader: &Reader) -> Option<Vec<Verb>> {
+        let found = self.recent_booking(dice, reader)?;
+        let terms = &found.terms;
+        let line = terms.lines.first()?;
+        let many =
+            Change { allotment: Some(30), price: Some(Amount(100_000)), ..Change::default() };
+        let opening = inventory::ari_line(
+            line.room_type,
+            line.rate_plan,
+            terms.check_in,
+            terms.check_out,
+            many,
+        );
+        let opening = inventory::unnumbered(reader.hotel(terms.hotel)?.partner, vec![opening]);
+        let product =
+            Product { hotel: terms.hotel, room_type: line.room_type, rate_plan: line.rate_plan };
+        let wanted = StayRequest {
+            check_in: None,
+            check_out: Some(terms.check_out.plus(dice.u16(2))),
+            lines: Some(vec![hold_line(product, line.quantity + dice.of(&[0, 1, 4, 8, 10]))]),
+        };
+        let modify =
+            Verb::Modify(Modify { principal: found.principal, ..change(found.id, wanted) });
+        Some(vec![Verb::Allot(opening), modify])
     }
 
     /// Makes a cancellation, change or no-show say who asked for it: mostly after the switch, and

@@ -37,8 +37,8 @@ super::codes! {
         "No hold has this id, it belongs to someone else, or it ended long ago."
         "Check the id and the token, or create a new hold.";
     ["hold.quota_exceeded", 429] "Too many rooms on hold"
-        "The guest has reached a hold limit; `cap` says which one, `limit` how much is allowed."
-        "Book or release existing holds, or wait until they expire.";
+        "The guest has reached a limit on unpaid rooms; `cap` says which one, `limit` how much is allowed."
+        "Book or release existing holds, wait until they expire, or pay for earlier changes.";
     ["hold.released", 409] "The hold was released"
         "The hold was released before this request was processed."
         "Create a new hold.";

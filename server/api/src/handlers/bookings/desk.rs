@@ -61,7 +61,7 @@ pub async fn list(
 
 /// Check a guest in
 ///
-/// Possible from 00:00 on the check-in day until the check-out time on the check-out day.
+/// Possible from 00:00 on the check-in day until the booking is archived.
 #[utoipa::path(post, path = "/v1/bookings/{id}/check-in", request_body = Option<Empty>,
     params(("Idempotency-Key" = String, Header), ("If-Match" = Option<String>, Header)),
     responses((status = 200, body = BookingView)))]
@@ -122,8 +122,9 @@ pub async fn no_show(
 /// Undo a check-in, check-out or no-show
 ///
 /// The booking gets the status that it had before. Nights that were freed are sold to it again, if
-/// all are still free. After a no-show, the guest owes the stay again instead of the fee. Possible
-/// until 48 hours after 00:00 on the check-out day.
+/// all are still free. After a no-show, the guest owes the stay again instead of the fee, and what was
+/// forgiven of the fee is reversed. Possible until 48 hours after 00:00 on the check-out day,
+/// and for a check-in until the booking is archived.
 #[utoipa::path(post, path = "/v1/bookings/{id}/undo", request_body = Option<Empty>,
     params(("Idempotency-Key" = String, Header), ("If-Match" = Option<String>, Header)),
     responses((status = 200, body = BookingView)))]

@@ -6,6 +6,7 @@ use holdfast_api_types::booking::{BookingView, SettlementView};
 use holdfast_api_types::cause::draft::CauseDraft;
 use holdfast_api_types::error::Error;
 use holdfast_engine::booking::cause::{Cause, Fee};
+use holdfast_engine::booking::timing::Timing;
 use holdfast_engine::booking::{Booking, Status, fees};
 use holdfast_engine::command::{Act, Cancel};
 use holdfast_engine::ids::BookingId;
@@ -14,7 +15,7 @@ use holdfast_engine::{Code, Command, Outcome};
 use super::Visible;
 use super::cause::{check_fee, with_fee};
 use super::view::{current_booking, show_booking};
-use crate::app::{App, Done, OnBehalfOf};
+use crate::app::{Done, OnBehalfOf};
 
 impl OnBehalfOf<'_> {
     /// Cancels a booking, or ends the wait for its transfer; a dry run only adds what cancelling
@@ -72,7 +73,7 @@ impl OnBehalfOf<'_> {
         let cause = self.cause(found, draft)?;
         let currency = booking.terms.currency;
         let act = Act::Cancel(Cancel { booking: booking.id, principal: self.acting(), version });
-        let fee = || fee(self.app, found, &cause);
+        let fee = || fee(self, found, &cause);
         let verb = self.app.verb(act, cause.clone(), fee(), currency)?;
         let applied = self.app.submit(Command::plain(verb), None).await;
         let applied = applied.map_err(|error| with_fee(error, currency, fee))?;
@@ -95,7 +96,7 @@ impl OnBehalfOf<'_> {
             return Ok(None);
         }
         let conflict = || Error::judged(Code::BookingState.into(), self.app.reader());
-        let fee = fee(self.app, found, &cause).ok_or_else(conflict)?;
+        let fee = fee(self, found, &cause).ok_or_else(conflict)?;
         check_fee(&cause, fee, booking.terms.currency)?;
         let status = Status::Cancelled(booking.settle(fee.charged, self.app.now_ms()));
         Ok(Some(Booking { status, version: booking.version + 1, ..cause.noted(booking, fee) }))
@@ -103,10 +104,13 @@ impl OnBehalfOf<'_> {
 }
 
 /// What a cancellation would cost now; `None` if the booking cannot be cancelled.
-fn fee(app: &App, Visible { booking, hotel, .. }: &Visible, cause: &Cause) -> Option<Fee> {
-    let zone = booking.terms.zone(hotel);
-    let now = app.now_ms();
-    let is_open =
-        booking.status == Status::Confirmed && zone.night_at(now) <= booking.terms.check_in;
+fn fee(by: OnBehalfOf<'_>, found: &Visible, cause: &Cause) -> Option<Fee> {
+    let booking = &found.booking;
+    let zone = booking.terms.zone(&found.hotel);
+    let now = by.app.now_ms();
+    let timing = Timing { booking, zone: &zone, now, rules: by.app.reader().rules() };
+    let is_open = booking.status == Status::Confirmed
+        && !found.archived
+        && timing.allows_cancelling(by.acting());
     is_open.then(|| cause.ending(fees::cancelling(booking, now, &zone)))
 }

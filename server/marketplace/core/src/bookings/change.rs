@@ -16,7 +16,7 @@ use super::cause::{check_fee, with_fee};
 use super::personal::address_missing;
 use super::{Visible, changed};
 use crate::app::{Done, OnBehalfOf};
-use crate::holds::{check_offered, expected_in, hold_line, rate_plan_of};
+use crate::holds::{check_offered, expected_in, explain_quota, hold_line, rate_plan_of};
 use crate::idempotency::Begun;
 
 /// A request to change a booking.
@@ -33,7 +33,7 @@ impl Change<'_> {
     pub async fn submit(&self, key: Option<Idempotency>) -> Result<Done<Arc<Booking>>, Error> {
         let currency = self.found.booking.terms.currency;
         let result = self.submit_one(key).await;
-        result.map_err(|error| self.with_price(with_fee(error, currency, || self.fee())))
+        result.map_err(|error| self.explained(with_fee(error, currency, || self.fee())))
     }
 
     async fn submit_one(&self, key: Option<Idempotency>) -> Result<Done<Arc<Booking>>, Error> {
@@ -116,7 +116,7 @@ impl Change<'_> {
         self.found.check_version(self.version)?;
         self.found.check_open(self.by.app)?;
         let cause = self.by.cause(self.found, &self.draft.cause)?;
-        let (booking, fee) = self.changed(&cause).map_err(|error| self.with_price(error))?;
+        let (booking, fee) = self.changed(&cause).map_err(|error| self.explained(error))?;
         check_fee(&cause, fee, booking.terms.currency)?;
         // A dry run keeps the version, so its decision takes the place of the one that made it.
         let version = booking.version;
@@ -132,8 +132,14 @@ impl Change<'_> {
         let hotel: &Hotel = &self.found.hotel;
         let wanted = self.stay_request()?;
         let expected = expected_in(self.draft.expected_total.as_ref(), booking.terms.currency)?;
-        let terms = check_change(reader, hotel, booking, &wanted, now)
+        let caller = self.by.acting();
+        let terms = check_change(reader, hotel, booking, &wanted, caller, now)
             .map_err(|refusal| Error::judged(refusal, reader))?;
+        if let Some(unpaid) = reader.unpaid_after(caller, booking, &terms, now) {
+            reader
+                .check_unpaid(caller, hotel, unpaid)
+                .map_err(|refusal| Error::judged(refusal, reader))?;
+        }
         if expected.is_some_and(|expected| expected != terms.total) {
             let refusal = Refusal { total: Some(terms.total), ..Code::PriceChanged.into() };
             return Err(Error::judged(refusal, reader));
@@ -159,10 +165,12 @@ impl Change<'_> {
         Ok(StayRequest { check_in, check_out, lines: Some(found) })
     }
 
-    /// Adds the booking's currency to a new total.
-    fn with_price(&self, error: Error) -> Error {
+    /// Adds the booking's currency to a new total, and the limit to a quota.
+    fn explained(&self, error: Error) -> Error {
         let Error::Refused(mut refused) = error else { return error };
         refused.price_in(self.found.booking.terms.currency);
+        // No wait is promised, because only a payment may make room.
+        explain_quota(self.by.app, &mut refused, &self.found.hotel, true);
         Error::Refused(refused)
     }
 }

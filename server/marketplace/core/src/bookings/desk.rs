@@ -5,11 +5,12 @@ use std::sync::Arc;
 use holdfast_api_types::cause::draft::CauseDraft;
 use holdfast_api_types::error::Error;
 use holdfast_engine::booking::cause::Initiator;
+use holdfast_engine::booking::timing::Timing;
 use holdfast_engine::booking::{Booking, Status, fees};
 use holdfast_engine::catalogue::Hotel;
 use holdfast_engine::command::{Act, CheckIn, CheckOut, NoShow, Undo};
 use holdfast_engine::ids::BookingId;
-use holdfast_engine::limits::NO_SHOW_MS_MAX;
+use holdfast_engine::limits::NIGHT_END_MINUTE;
 use holdfast_engine::money::Amount;
 use holdfast_engine::{Code, Command, Feature, Idempotency, Verb};
 
@@ -115,14 +116,16 @@ impl Steps {
         let now = app.now_ms();
         let zone = terms.zone(hotel);
         let today = zone.night_at(now);
-        let is_in_time = now <= zone.instant(terms.check_out, 0) + NO_SHOW_MS_MAX;
-        let usual =
-            Self { can_undo: is_in_time && booking.status.undone().is_some(), ..Self::default() };
+        let timing = Timing { booking, zone: &zone, now, rules: app.reader().rules() };
+        let usual = Self {
+            can_undo: timing.allows_undo() && booking.status.undone().is_some(),
+            ..Self::default()
+        };
         match booking.status {
             Status::Confirmed if terms.check_in <= today => Self {
-                can_check_in: now < zone.instant(terms.check_out, hotel.draft.check_out_minute),
-                can_be_no_show: is_in_time,
-                is_late: terms.check_in < today,
+                can_check_in: timing.allows_check_in(hotel),
+                can_be_no_show: timing.allows_no_show(),
+                is_late: now >= zone.instant(terms.check_in.plus(1), NIGHT_END_MINUTE),
                 ..usual
             },
             Status::CheckedIn => Self {

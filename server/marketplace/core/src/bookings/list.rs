@@ -113,7 +113,11 @@ impl App {
         })
     }
 
-    fn bookings_at(&self, hotel: &Hotel, dates: Dates) -> impl Iterator<Item = Arc<Booking>> {
+    pub(crate) fn bookings_at(
+        &self,
+        hotel: &Hotel,
+        dates: Dates,
+    ) -> impl Iterator<Item = Arc<Booking>> {
         let positions = self.reader().bookings_of_hotel(hotel.ix, dates, None);
         positions.filter_map(|(check_in, id)| {
             self.reader().booking(id).filter(|it| it.terms.check_in == check_in)

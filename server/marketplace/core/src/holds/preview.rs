@@ -6,6 +6,7 @@ use holdfast_api_types::error::{Error, Thing};
 use holdfast_api_types::hold::draft::{HoldDraft, LineDraft};
 use holdfast_api_types::language::Language;
 use holdfast_api_types::offer::{OfferState, OfferView};
+use holdfast_api_types::principal::Principal;
 use holdfast_api_types::quote::StayQuote;
 use holdfast_engine::catalogue::Hotel;
 use holdfast_engine::offers::OffersRequest;
@@ -24,13 +25,17 @@ pub struct HoldPreview {
 
 impl App {
     /// Reads the hotel's offer for each line. Lines of one room type share its rooms.
-    pub fn preview_hold(&self, draft: &HoldDraft) -> Result<HoldPreview, Error> {
+    pub fn preview_hold(
+        &self,
+        caller: Option<&Principal>,
+        draft: &HoldDraft,
+    ) -> Result<HoldPreview, Error> {
         let id = draft.hotel.ok_or(Error::NotFound(Thing::Hotel))?;
         let (hotel, _) = self.visible_hotel(None, id)?;
         let mut state = OfferState::Available;
         let mut quotes = Vec::new();
         for line in &draft.lines {
-            let offer = offer_for(self, &hotel, draft, line)?;
+            let offer = offer_for(self, caller, &hotel, draft, line)?;
             let alike = draft.lines.iter().filter(|other| other.room_type == line.room_type);
             let wanted: u32 = alike.map(|other| u32::from(other.quantity)).sum();
             state = match (state, offer.state) {
@@ -48,6 +53,7 @@ impl App {
 
 fn offer_for(
     app: &App,
+    caller: Option<&Principal>,
     hotel: &Hotel,
     draft: &HoldDraft,
     line: &LineDraft,
@@ -57,7 +63,7 @@ fn offer_for(
     let party = Party::alike(line.quantity, line.adults, &line.children);
     let request =
         OffersRequest { hotel, stay: draft.stay, party: &party, code: draft.promo.as_ref() };
-    let offers = app.offers(request)?;
+    let offers = app.offers(caller, request)?;
     let position = (plan.room_type.0, plan.ix.0);
     let page = offers.page(1, |(room_type, other)| (room_type.ix.0, other.ix.0) < position);
     // No text of the offer is used.

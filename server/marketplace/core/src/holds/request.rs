@@ -22,6 +22,7 @@ use holdfast_engine::money::{Amount, Currency};
 use holdfast_engine::promo::{PromoCode, PromoRequest};
 use holdfast_engine::quote::Discount;
 use holdfast_engine::refusal::Cap;
+use holdfast_engine::state::Unpaid;
 use holdfast_engine::stay::{self, RoomRequest};
 use holdfast_engine::{Code, Idempotency, Principal as EnginePrincipal};
 use holdfast_replication::limits::ADMISSION_ROUNDS_MAX;
@@ -58,7 +59,8 @@ impl OnBehalfOf<'_> {
             check_offered(app, line, position)?;
             rate_plans.push(rate_plan_of(app, &hotel, line, position)?);
         }
-        stay::check_dates(reader, &hotel, draft.stay, now)
+        let sold_ms = stay::time_of_sale(reader, &hotel, self.acting(), draft.stay.check_in, now);
+        stay::check_dates(reader, &hotel, draft.stay, sold_ms)
             .map_err(|refused| Error::judged(refused, reader))?;
         // A text that is no id gets the log's answer to an unknown block.
         let unknown = || Error::judged(Code::NotFound.into(), reader);
@@ -304,22 +306,26 @@ impl HoldRequest {
     }
 
     fn explain_quota(&self, app: &App, refused: &mut Refused) {
-        let Some(settings) = app.reader().settings() else { return };
-        let rooms: u64 = self.hold.lines.iter().map(|line| u64::from(line.quantity)).sum();
-        let room_nights = rooms * u64::from(self.hold.stay.nights());
-        let (wanted, most) = match refused.refusal.cap {
-            Some(Cap::Rooms) => (rooms, settings.quota.rooms),
-            Some(Cap::RoomNights) => {
-                let longest = self.hotel.draft.max_stay.into();
-                (room_nights, settings.quota.room_nights.max(longest))
-            }
-            Some(Cap::Holds) => (1, settings.quota.holds),
-            Some(Cap::AgentRoomNights) => (room_nights, app.reader().agent_quota()),
-            _ => return,
-        };
-        refused.limit = Some(most);
-        refused.exceeds_alone = wanted > u64::from(most);
+        let alone = app.reader().check_unpaid(
+            self.hold.principal,
+            &self.hotel,
+            Unpaid::of_hold(&self.hold),
+        );
+        explain_quota(app, refused, &self.hotel, alone.is_err());
     }
+}
+
+/// Adds to a refusal by a quota what its limit is in this hotel, and whether waiting is of no use.
+pub(crate) fn explain_quota(app: &App, refused: &mut Refused, hotel: &Hotel, exceeds_alone: bool) {
+    match refused.refusal.cap {
+        Some(Cap::RoomNights) => {
+            let longest = hotel.draft.max_stay.into();
+            refused.limit = app.reader().settings().map(|it| it.quota.room_nights.max(longest));
+        }
+        Some(Cap::Holds | Cap::Rooms | Cap::AgentRoomNights) => {}
+        _ => return,
+    }
+    refused.exceeds_alone = exceeds_alone;
 }
 
 fn count_wait(end: Option<&Admission>) {

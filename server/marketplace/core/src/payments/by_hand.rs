@@ -3,16 +3,20 @@
 //! **Invariant:** a hotel cannot report more than is open, so its word never makes a provider
 //! refund or charge a card.
 
+use std::collections::BTreeMap;
+
 use holdfast_api_types::cause::draft::StatedAmount;
 use holdfast_api_types::error::{Error, PaymentError, Thing};
 use holdfast_engine::booking::Booking;
 use holdfast_engine::booking::ledger::{Kind, State, Step};
+use holdfast_engine::catalogue::Hotel;
 use holdfast_engine::civil::LogTimeMs;
 use holdfast_engine::codec::{Decode, Encode};
 use holdfast_engine::command::{Along, Pay, RecordStep};
 use holdfast_engine::ids::{BookingId, HotelIx};
 use holdfast_engine::money::{Amount, Currency, iso4217};
 use holdfast_engine::registry::{Note, Topic};
+use holdfast_engine::state::arrivals::{Dates, On};
 use holdfast_engine::{Code, Feature, Idempotency};
 
 use super::corrections::collectable;
@@ -50,6 +54,17 @@ impl Open {
         u128::from(hotel.0) << 96 | booking.0 & ((1 << 96) - 1)
     }
 
+    fn empty(booking: &Booking) -> Self {
+        Self {
+            booking: booking.id,
+            hotel: booking.terms.hotel,
+            currency: booking.terms.currency,
+            awaited: None,
+            overpaid: Amount::ZERO,
+            unbooked: Amount::ZERO,
+        }
+    }
+
     pub fn to_refund(&self) -> Amount {
         self.overpaid.max(Amount::ZERO).saturating_add(self.unbooked)
     }
@@ -66,14 +81,7 @@ impl Open {
         change: impl FnOnce(&mut Self) -> T,
     ) -> Result<T, Error> {
         let id = Self::id(booking.terms.hotel, booking.id);
-        let empty = Self {
-            booking: booking.id,
-            hotel: booking.terms.hotel,
-            currency: booking.terms.currency,
-            awaited: None,
-            overpaid: Amount::ZERO,
-            unbooked: Amount::ZERO,
-        };
+        let empty = Self::empty(booking);
         let mut open = transaction.get(id)?.unwrap_or_else(|| empty.clone());
         let made = change(&mut open);
         if open == empty {
@@ -140,21 +148,36 @@ impl App {
         self.row(Open::id(booking.terms.hotel, booking.id))
     }
 
-    /// A hotel's rows after an id.
+    /// A hotel's rows after an id. A stay that is over but not checked out has no stored row, because
+    /// only time has made its price due. So this reads past bookings: run it as bulk work.
     pub fn open_payments(
         &self,
-        hotel: HotelIx,
+        hotel: &Hotel,
         after: Option<u128>,
     ) -> impl Iterator<Item = (u128, Open)> {
-        let before_first = Open::id(hotel, BookingId(0)).checked_sub(1);
-        let rows = self.rows::<Open>(after.max(before_first));
-        rows.take_while(move |(_, open)| open.hotel == hotel).filter_map(|(id, mut open)| {
+        let before_first = Open::id(hotel.ix, BookingId(0)).checked_sub(1);
+        let stored = self.rows::<Open>(after.max(before_first));
+        let mut rows: BTreeMap<_, _> =
+            stored.take_while(|(_, open)| open.hotel == hotel.ix).collect();
+        for open in rows.values_mut() {
             // The leader updates a row a moment after its booking.
             if let Some(booking) = self.reader().booking(open.booking) {
                 open.overpaid = self.overpaid(&booking);
             }
-            let is_open = open.awaited.is_some() || open.to_refund().max(open.due()) > Amount::ZERO;
-            is_open.then_some((id, open))
+        }
+        let yesterday = hotel.zone.night_at(self.now_ms()).minus(1);
+        for booking in
+            self.bookings_at(hotel, Dates { on: On::Departure, to: yesterday, ..Dates::ALL })
+        {
+            let id = Open::id(hotel.ix, booking.id);
+            let due = plan::due_when(&booking, true);
+            if due > Amount::ZERO && Some(id) > after {
+                rows.entry(id).or_insert_with(|| Open::empty(&booking)).overpaid =
+                    due.saturating_neg();
+            }
+        }
+        rows.into_iter().filter(|(_, open)| {
+            open.awaited.is_some() || open.to_refund().max(open.due()) > Amount::ZERO
         })
     }
 }

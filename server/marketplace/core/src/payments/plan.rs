@@ -113,10 +113,15 @@ pub(super) fn is_idle(booking: &Booking) -> bool {
 
 /// What the guest should have paid by now and no card will pay, so that the hotel must collect it.
 pub fn due(booking: &Booking) -> Amount {
+    due_when(booking, matches!(booking.status, Status::CheckedOut(_)))
+}
+
+/// The same for a stay that is over, or is not.
+pub(super) fn due_when(booking: &Booking, is_over: bool) -> Amount {
     if !is_idle(booking) {
         return Amount::ZERO;
     }
-    let has_left = matches!(booking.status, Status::CheckedOut(_)) && scheduled(booking).is_none();
+    let has_left = is_over && scheduled(booking).is_none();
     let is_declined = booking.balance_due_on().is_some() && is_declined(booking, true);
     booking.owed(has_left || is_declined).max(Amount::ZERO)
 }

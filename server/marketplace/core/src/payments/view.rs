@@ -108,7 +108,8 @@ impl App {
 }
 
 impl OnBehalfOf<'_> {
-    /// The bookings of a hotel whose money needs a person. For those who manage the hotel.
+    /// The bookings of a hotel whose money needs a person. For those who manage the hotel. Run it as
+    /// bulk work.
     pub fn open_payments(
         self,
         hotel: HotelId,
@@ -116,6 +117,6 @@ impl OnBehalfOf<'_> {
     ) -> Result<Page<OpenPayment>, Error> {
         let hotel = self.own_hotel(hotel)?;
         let (after, most) = paging.by_id()?;
-        Ok(self.app.open_payments_page(most, self.app.open_payments(hotel.ix, after)))
+        Ok(self.app.open_payments_page(most, self.app.open_payments(&hotel, after)))
     }
 }

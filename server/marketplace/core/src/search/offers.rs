@@ -10,11 +10,12 @@ use holdfast_api_types::offer::{
 };
 use holdfast_api_types::page::encode_cursor;
 use holdfast_api_types::principal::Principal;
+use holdfast_engine::catalogue::Hotel;
 use holdfast_engine::civil::LogTimeMs;
 use holdfast_engine::explain::{ExplainRequest, blockers_of_each};
 use holdfast_engine::ids::HotelId;
 use holdfast_engine::offers::{Offer, OfferState, Offers as Priced, OffersRequest, Product};
-use holdfast_engine::{Reader, stay};
+use holdfast_engine::{Night, Reader, stay};
 
 use crate::app::App;
 
@@ -50,7 +51,7 @@ impl App {
         let (stay, party, code) = params.check()?;
         let (hotel, _) = self.visible_hotel(principal, id)?;
         let request = OffersRequest { hotel: &hotel, stay, party: &party, code: code.as_ref() };
-        let offers = self.offers(request)?;
+        let offers = self.offers(principal, request)?;
         let (most, after) = check_paging(params.limit, params.cursor.as_deref())?;
         let key = |product: &Product| sort_key(product.0.ix, product.1.ix);
         let page = offers.page(most, |product| Some(key(product)) <= after);
@@ -59,10 +60,27 @@ impl App {
         Ok(offers_view(&offers, &page, next_cursor, self.reader(), language))
     }
 
-    /// Refuses dates that the hotel does not accept.
-    pub fn offers<'a>(&'a self, request: OffersRequest<'a>) -> Result<Offers<'a>, Error> {
+    /// See [`stay::time_of_sale`].
+    pub(super) fn time_of_sale(
+        &self,
+        caller: Option<&Principal>,
+        hotel: &Hotel,
+        first: Night,
+    ) -> LogTimeMs {
+        let now = self.now_ms();
+        caller.filter(|caller| caller.manages(hotel)).map_or(now, |staff| {
+            stay::time_of_sale(self.reader(), hotel, self.on_behalf_of(staff).acting(), first, now)
+        })
+    }
+
+    /// Refuses dates that the hotel does not accept. Its own staff also get the running night.
+    pub fn offers<'a>(
+        &'a self,
+        caller: Option<&Principal>,
+        request: OffersRequest<'a>,
+    ) -> Result<Offers<'a>, Error> {
         let reader = self.reader();
-        let now_ms = self.now_ms();
+        let now_ms = self.time_of_sale(caller, request.hotel, request.stay.check_in);
         stay::check_dates(reader, request.hotel, request.stay, now_ms)
             .map_err(|refused| Error::judged(refused, reader))?;
         let products = reader.products_of(request.hotel);

@@ -95,7 +95,9 @@ impl<'a> Summary<'a> {
 
     /// The rooms of a request to hold at today's prices, and whether they can be had.
     pub fn of_wish(ctx: &'a PageContext, draft: &HoldDraft) -> Result<(Self, OfferState), Problem> {
-        let preview = ctx.state.preview_hold(draft).map_err(|error| plainly(ctx, error.into()))?;
+        let caller = ctx.user.as_ref().map(|user| &*user.principal);
+        let preview =
+            ctx.state.preview_hold(caller, draft).map_err(|error| plainly(ctx, error.into()))?;
         let HoldPreview { hotel, state, quotes } = preview;
         let rooms = draft.lines.iter().zip(quotes).map(|(line, quote)| {
             let room = Room::of(ctx, line.rate_plan, line.quantity, line.adults, &line.children);

@@ -104,7 +104,7 @@ impl<'a> Rooms<'a> {
         let code = asked_code(ctx.param("promo_code").as_deref())?;
         let request = OffersRequest { hotel, stay: trip.stay, party: &party, code: code.as_ref() };
         let offers =
-            ctx.state.app.offers(request).map_err(|error| at_its_field(ctx, error.into()))?;
+            ctx.state.app.offers(None, request).map_err(|error| at_its_field(ctx, error.into()))?;
         let (Some(first), Some(last)) = (room_types.first(), room_types.last()) else {
             return Ok(());
         };

@@ -4,6 +4,8 @@
 
 use holdfast_api_types::booking::BookingBody;
 use holdfast_api_types::offer::OfferState;
+use holdfast_api_types::principal::Principal;
+use holdfast_engine::Night;
 use holdfast_engine::booking::AT_HOTEL;
 use holdfast_engine::catalogue::Hotel;
 use holdfast_engine::ids::HotelId;
@@ -44,7 +46,7 @@ pub async fn page(ctx: PageContext, Id(id): Id<HotelId>) -> Answer {
     let hotel = ctx.state.on_behalf_of(&caller).own_hotel(id)?;
     let mut fields = StayFields::of_query(&ctx);
     if fields.0.is_empty() {
-        return ctx.see(format!("{}?{}", ctx.path(), tonight(&ctx, &hotel)?));
+        return ctx.see(format!("{}?{}", ctx.path(), tonight(&ctx, &caller, &hotel)?));
     }
     fields.0.insert(0, ("/hotel_id".to_owned(), id.to_string()));
     let choice = LineFields::new(&ctx, &hotel, &[], COMBINED_LINES);
@@ -57,21 +59,29 @@ pub async fn page(ctx: PageContext, Id(id): Id<HotelId>) -> Answer {
     shown.render(&Page { ctx: &shown, hotel: &hotel, choice, offer })
 }
 
-/// The query for one night from today, in the cheapest room for two if one is free.
-fn tonight(ctx: &PageContext, hotel: &Hotel) -> Result<String, Problem> {
-    let check_in = hotel.zone.night_at(ctx.state.now_ms());
-    let stay = Stay { check_in, check_out: check_in.plus(1) };
+/// The query for the first night that the desk can sell, in the cheapest room for two if one is free.
+fn tonight(ctx: &PageContext, caller: &Principal, hotel: &Hotel) -> Result<String, Problem> {
     let party = Party::alike(1, 2, &[]);
-    let offers = ctx.state.offers(OffersRequest { hotel, stay, party: &party, code: None })?;
-    let page = offers.page(hotel.offerings.len(), |_| false);
-    let all = offers_view(&offers, &page, None, ctx.state.reader(), ctx.language).items;
+    let offers_on = |check_in: Night| {
+        let stay = Stay { check_in, check_out: check_in.plus(1) };
+        let offers = ctx
+            .state
+            .offers(Some(caller), OffersRequest { hotel, stay, party: &party, code: None })?;
+        let page = offers.page(hotel.offerings.len(), |_| false);
+        Ok::<_, Problem>(offers_view(&offers, &page, None, ctx.state.reader(), ctx.language).items)
+    };
+    let today = hotel.zone.night_at(ctx.state.now_ms());
+    let (check_in, all) = match offers_on(today.minus(1)) {
+        Ok(all) if all.iter().any(|it| it.state != OfferState::Closed) => (today.minus(1), all),
+        _ => (today, offers_on(today)?),
+    };
     let free = all.into_iter().filter(|it| it.state == OfferState::Available);
     let cheapest =
         free.filter_map(|it| Some((it.quote?.amounts.total.amount, it.rate_plan_id))).min();
     let plan = cheapest.map(|(_, id)| id).unwrap_or_default();
     Ok(format!(
         "/check_in={check_in}&/check_out={}&/lines/0/adults=2&/lines/0/rate_plan_id={plan}",
-        stay.check_out
+        check_in.plus(1)
     ))
 }
 

@@ -4,6 +4,7 @@ pub mod account;
 pub mod cause;
 pub mod fees;
 pub mod ledger;
+pub mod rooms;
 pub mod timing;
 
 use std::sync::Arc;
@@ -11,10 +12,11 @@ use std::sync::Arc;
 use crate::civil::{LogTimeMs, Night};
 use crate::codec::{Decode, Encode};
 use crate::command::Principal;
-use crate::hold::Terms;
+use crate::hold::{Line, Terms};
 use crate::ids::BookingId;
 use crate::money::Amount;
 use crate::stay::Stay;
+use crate::stored;
 
 /// The status of a booking.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Encode, Decode)]
@@ -119,7 +121,7 @@ pub struct Payment {
 }
 
 /// A booking in its current state. The archive's records contain the same bytes.
-#[derive(Debug, Clone, PartialEq, Eq, Encode, Decode)]
+#[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Booking {
     pub id: BookingId,
     /// Who may read and change it.
@@ -130,12 +132,14 @@ pub struct Booking {
     pub payment: Payment,
     pub version: u32,
     /// The least that cancelling costs, minor units: the fee at the time of the last change. A
-    /// change does not reduce a fee that was already due.
+    /// change does not reduce a fee that was already due. With stored rooms, the sum of theirs.
     pub fee_floor: Amount,
     pub created_ms: LogTimeMs,
     /// When it last changed.
     pub changed_ms: LogTimeMs,
 }
+
+stored!(Booking { id, principal, terms } tagged {} { status, guest, payment, version, fee_floor, created_ms, changed_ms });
 
 // With the counts of its `Arc`, a booking fits into 256 bytes. The allocator's next size is 320.
 const _: () = assert!(size_of::<Booking>() <= 240);
@@ -154,6 +158,12 @@ impl Booking {
             Status::NoShow(_) => check_in.plus(1).min(check_out),
         };
         Stay { check_in, check_out: until }
+    }
+
+    /// Each line with those of its nights that are sold to the booking. They begin with its first.
+    pub fn sold_lines(&self) -> impl Iterator<Item = (Stay, &Line)> {
+        let sold = self.sold_stay();
+        self.terms.dated_lines().map(move |(stay, line)| (stay.within(sold), line))
     }
 
     /// When it was checked out, cancelled or marked as a no-show.

@@ -19,7 +19,7 @@ pub use deposit::Deposit;
 pub use hotel::{Hotel, HotelDraft, HotelStatus, Offering, Partner, TaxProfile};
 pub use occupancy::{Adjustment, Derivation, Occupancies, Occupancy, OccupancyPrice};
 pub use policy::{Penalty, Policy, Tier};
-pub use rate_plan::{MealPlan, RatePlan, RatePlanDraft};
+pub use rate_plan::{DateChanges, MealPlan, RatePlan, RatePlanDraft};
 pub use room_type::{RoomType, RoomTypeDraft};
 pub use stay_rules::StayRules;
 pub use text::Text;

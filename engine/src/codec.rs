@@ -4,6 +4,9 @@
 //! start. Trailing bytes are refused, and lengths are bounded. Other modules use the library only
 //! through this one, so that it can be replaced without changing a byte on disk.
 
+mod per_night;
+pub mod tagged;
+
 use bincode::BorrowDecode;
 use bincode::config::{Configuration, Fixint, Limit, LittleEndian};
 use bincode::de::{BorrowDecoder, Decoder};
@@ -20,6 +23,7 @@ pub(crate) mod by_hand {
     pub(crate) use bincode::impl_borrow_decode;
 }
 
+pub use self::per_night::PerNight;
 use crate::few::{Few, Rare};
 use crate::limits::BATCH_BYTES_MAX;
 

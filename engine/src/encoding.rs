@@ -2,7 +2,7 @@
 //!
 //! Every encoding that was ever written stays readable. The log names the one that is written, so
 //! that no member gets bytes that it cannot read. A field or command that does not fit into an
-//! earlier encoding needs a new one here. Stored entries are read through `legacy.rs`, which knows
+//! earlier encoding needs a new one here. Stored entries are read through `released/entries.rs`, which knows
 //! one older layout. **Invariant**: every encoding begins with its version byte and, for a batch,
 //! the time and the number of commands.
 //!

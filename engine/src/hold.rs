@@ -1,7 +1,7 @@
 //! Holds: rooms reserved for one guest until a fixed time, at a fixed price.
 
 mod basis;
-mod form;
+
 mod lines;
 mod links;
 mod record;
@@ -14,9 +14,11 @@ pub(crate) use record::Record;
 pub use sale::Sale;
 
 use std::borrow::Cow;
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use crate::catalogue::{Deposit, Hotel, Policy, TaxProfile};
+use crate::admission::Demand;
+use crate::catalogue::{DateChanges, Deposit, Hotel, MealPlan, Policy, TaxProfile};
 use crate::civil::{LogTimeMs, Night};
 use crate::codec::{Decode, Encode};
 use crate::command::Principal;
@@ -26,6 +28,7 @@ use crate::limits::{HOLD_LIFE_S_MAX, WAITLIST_OFFER_S_MAX};
 use crate::money::{Amount, Currency};
 use crate::quote::RoomQuote;
 use crate::stay::Stay;
+use crate::tagged;
 use crate::zone::Zone;
 
 /// One line of a hold, priced.
@@ -47,13 +50,28 @@ pub struct Line {
     /// The deadlines of the policy's tiers, in the same order, as they were promised. Empty in old
     /// records: see [`Self::deadlines`].
     pub deadlines: Few<LogTimeMs, 2>,
+    /// Nights from the check-in of its booking to its own: see [`Self::stay`].
+    pub delay: u16,
+    /// As sold. `None` before [`crate::Feature::Rooms`]: then the plan says.
+    pub meals: Option<MealPlan>,
+    pub date_changes: DateChanges,
+    /// Whether staff have agreed its price.
+    pub is_agreed: bool,
 }
+
+tagged!(Line { 1 => meals, 2 => date_changes, 3 => is_agreed, 4 => delay });
 
 impl Line {
     /// The line as a legacy entry makes it: with the ages in the requested order, and without
     /// deadlines of its own.
     pub(crate) fn into_legacy(self, children: &[u8]) -> Self {
         Self { children: children.iter().copied().collect(), deadlines: Few::default(), ..self }
+    }
+
+    /// Its nights in a booking with this check-in. Only a change makes them differ from the booking's.
+    #[must_use]
+    pub fn stay(&self, check_in: Night) -> Stay {
+        Stay::of(check_in.plus(self.delay), self.quote.nightly.nights())
     }
 
     /// All rooms of the line with service charge and taxes.
@@ -73,6 +91,8 @@ impl Line {
             && *policy == other.policy
             && *deposit == other.deposit
             && *deadlines == other.deadlines
+            && (self.delay, self.meals) == (other.delay, other.meals)
+            && (self.date_changes, self.is_agreed) == (other.date_changes, other.is_agreed)
     }
 
     /// Each night of all rooms of the line; sums to [`Self::total`].
@@ -174,10 +194,50 @@ impl Terms {
         self.check_out.0 - self.check_in.0
     }
 
-    /// Rooms over all lines.
+    /// The number of rooms that are not given up. One whose guests move counts once.
     #[must_use]
     pub fn rooms(&self) -> u32 {
-        self.lines.iter().map(|line| u32::from(line.quantity)).sum()
+        match self.stored_rooms() {
+            Some(all) => {
+                all.iter().filter(|it| !it.is_given_up).map(|it| u32::from(it.count())).sum()
+            }
+            None => self.lines.iter().map(|line| u32::from(line.quantity)).sum(),
+        }
+    }
+
+    #[must_use]
+    pub fn room_nights(&self) -> u64 {
+        self.dated_lines()
+            .map(|(stay, line)| u64::from(stay.nights()) * u64::from(line.quantity))
+            .sum()
+    }
+
+    /// Its rooms on these nights, for each period in which no line begins or ends.
+    pub(crate) fn demands(&self, nights: Stay) -> Vec<Demand> {
+        if self.stored_rooms().is_none() {
+            return vec![Demand::of(
+                nights,
+                self.lines.iter().map(|line| (line.room_type, line.quantity.into())),
+            )];
+        }
+        let stays = self
+            .dated_lines()
+            .map(|(stay, _)| stay.within(nights))
+            .filter(|stay| stay.nights() > 0);
+        let dates: BTreeSet<_> = stays.flat_map(|stay| [stay.check_in, stay.check_out]).collect();
+        let demand = |(&check_in, &check_out)| {
+            let lines = self.dated_lines().filter(|(stay, _)| stay.contains(check_in));
+            Demand::of(
+                Stay { check_in, check_out },
+                lines.map(|(_, line)| (line.room_type, line.quantity.into())),
+            )
+        };
+        dates.iter().zip(dates.iter().skip(1)).map(demand).collect()
+    }
+
+    /// Each line with its nights.
+    pub fn dated_lines(&self) -> impl Iterator<Item = (Stay, &Line)> + Clone {
+        self.lines.iter().map(|line| (line.stay(self.check_in), line))
     }
 
     /// What is due at booking: the sum over the lines, each by its own deposit. Within `0..=total`.
@@ -191,7 +251,9 @@ impl Terms {
     pub fn nightly_total(&self) -> Vec<Amount> {
         let mut nights = vec![Amount::ZERO; usize::from(self.nights())];
         for line in &self.lines {
-            for (sum, night) in nights.iter_mut().zip(line.quote.nightly_total()) {
+            for (sum, night) in
+                nights.iter_mut().skip(line.delay.into()).zip(line.quote.nightly_total())
+            {
                 *sum = sum.saturating_add(night.saturating_mul(i64::from(line.quantity)));
             }
         }

@@ -42,6 +42,12 @@ pub const OVERLAY_NIGHTS_PER_PARTNER_MAX: usize = 1_000_000;
 pub const PRICE_MAX: i64 = u32::MAX as i64;
 /// Lines of one hold.
 pub const HOLD_LINES_MAX: usize = 16;
+/// Lines of a changed booking.
+pub const BOOKING_LINES_MAX: usize = 64;
+/// Nights of a changed booking's rooms, also those that were given up. Equal neighbours count once.
+pub const BOOKING_NIGHTS_MAX: usize = 8_192;
+/// Bytes of the encoded terms of a changed booking.
+pub const BOOKING_TERMS_BYTES_MAX: usize = 768 * 1_024;
 /// Rooms of one line of a hold.
 pub const LINE_QUANTITY_MAX: u16 = 1_000;
 /// Children of one room.

@@ -6,7 +6,6 @@
 //! given, and the room part is what the other parts leave. **Invariant**: the parts of a quote add
 //! up to its total.
 
-mod form;
 mod nightly;
 pub mod runs;
 pub mod tax;
@@ -63,7 +62,7 @@ pub struct Version {
 }
 
 /// The parts of a stay's price, without its nights: what a search needs.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Encode, Decode)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Encode, Decode)]
 pub struct Parts {
     pub room: Amount,
     pub service: Amount,
@@ -157,6 +156,11 @@ pub fn room(
 }
 
 impl RoomQuote {
+    pub(crate) const fn parts(&self) -> Parts {
+        let Self { room, service, vat, fee, total, .. } = *self;
+        Parts { room, service, vat, fee, total }
+    }
+
     /// Whether it is complete: it has this many nights, all with the same tax rates, and its parts
     /// add up and are not negative.
     #[must_use]

@@ -147,6 +147,10 @@ pub enum Code {
     KeysShare,
     /// A principal, partner, hotel or room type has reached a limit; [`Refusal::cap`] says which.
     ShareReached,
+    /// The plan lets a guest move the dates only while cancelling is free.
+    DatesFixed,
+    /// A change would give a booking too many different rooms.
+    BookingTooLarge,
 }
 
 impl Code {
@@ -203,6 +207,8 @@ impl Code {
             Self::ReferenceLimit => "reference.limit",
             Self::KeysShare => "idempotency.share_reached",
             Self::ShareReached => "capacity.share_reached",
+            Self::DatesFixed => "booking.dates_fixed",
+            Self::BookingTooLarge => "booking.too_large",
         }
     }
 
@@ -234,6 +240,8 @@ impl Code {
             | Self::HoldExtensionLimit
             | Self::PaymentDeclined
             | Self::BookingState
+            | Self::DatesFixed
+            | Self::BookingTooLarge
             | Self::BlockState
             | Self::WaitlistNotNeeded
             | Self::WaitlistState
@@ -348,6 +356,24 @@ impl Refusal {
 }
 
 impl Reason {
+    /// Whether it is a closure or a rule about the stay, which staff may override.
+    #[must_use]
+    pub const fn is_restriction(self) -> bool {
+        matches!(
+            self,
+            Self::Closed
+                | Self::ClosedToArrival
+                | Self::ClosedToDeparture
+                | Self::MinStayArrival(_)
+                | Self::MaxStayArrival(_)
+                | Self::MinStayThrough(_)
+                | Self::MaxStayThrough(_)
+                | Self::MinAdvance(_)
+                | Self::MaxAdvance(_)
+                | Self::CutOff(_)
+        )
+    }
+
     /// Whether it concerns the promotion: the stay could be booked without it.
     #[must_use]
     pub const fn is_promo(self) -> bool {

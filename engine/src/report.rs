@@ -14,7 +14,8 @@ pub use self::earnings::Earnings;
 use crate::booking::{Booking, Status};
 use crate::catalogue::Hotel;
 use crate::civil::{LogTimeMs, Night};
-use crate::codec::{Decode, Encode};
+use crate::stored;
+
 use crate::hold::Terms;
 use crate::ids::{RoomTypeId, RoomTypeIx};
 use crate::limits::ROOMS_PER_CELL_MAX;
@@ -77,23 +78,37 @@ pub struct Daily {
 }
 
 /// What a booking puts on the books.
-#[derive(Debug, Clone, PartialEq, Eq, Encode, Decode)]
+#[derive(Debug, Clone, PartialEq, Eq)]
 pub struct OnTheBooks {
     pub check_in: Night,
-    pub rooms: u32,
+    /// The most on any night.
+    pub rooms: u16,
+    /// The rooms of each night; empty if all have `rooms`.
+    pub nightly_rooms: Vec<u16>,
     /// The room revenue of each night.
     pub nightly: Vec<Amount>,
 }
 
+// Releases wrote `rooms` with four bytes, of which the last two were zero.
+stored!(OnTheBooks { check_in, rooms } tagged { 1 => nightly_rooms } zero u16, { nightly });
+
 impl OnTheBooks {
     pub(crate) fn of(terms: &Terms) -> Self {
-        let mut nightly = vec![Amount::ZERO; usize::from(terms.nights())];
+        let mut nights = vec![(0u16, Amount::ZERO); usize::from(terms.nights())];
         for line in &terms.lines {
-            for (sum, night) in nightly.iter_mut().zip(line.nightly_room()) {
+            for ((rooms, sum), night) in
+                nights.iter_mut().skip(line.delay.into()).zip(line.nightly_room())
+            {
+                *rooms = rooms.saturating_add(line.quantity);
                 *sum = sum.saturating_add(night);
             }
         }
-        Self { check_in: terms.check_in, rooms: terms.rooms(), nightly }
+        let (mut nightly_rooms, nightly): (Vec<_>, _) = nights.into_iter().unzip();
+        let rooms = nightly_rooms.iter().copied().max().unwrap_or_default();
+        if nightly_rooms.iter().all(|it| *it == rooms) {
+            nightly_rooms.clear();
+        }
+        Self { check_in: terms.check_in, rooms, nightly_rooms, nightly }
     }
 }
 
@@ -182,10 +197,11 @@ impl Report {
             for (side, instant) in [instant, NOW].into_iter().enumerate() {
                 let Some(books) = self.books_before(&booking, instant) else { continue };
                 let stay = books.check_in.until(Night(u16::MAX));
-                for (night, revenue) in stay.zip(books.nightly) {
+                let rooms = books.nightly_rooms.into_iter().chain(std::iter::repeat(books.rooms));
+                for ((night, revenue), rooms) in stay.zip(books.nightly).zip(rooms) {
                     let at = night.0.checked_sub(self.from.0).map(usize::from);
                     if let Some(sum) = at.and_then(|at| nights.get_mut(at)?.1.get_mut(side)) {
-                        *sum += self.sales(&booking, instant, books.rooms, revenue);
+                        *sum += self.sales(&booking, instant, rooms.into(), revenue);
                     }
                 }
             }
@@ -240,9 +256,9 @@ impl Report {
     /// Visits each sold night of each line.
     fn each_sale(&self, mut visit: impl FnMut(&Terms, (RoomTypeIx, Night), Sales)) {
         for booking in self.bookings(Dates { on: On::Stay, from: self.from, to: self.to }) {
-            let (terms, sold) = (&booking.terms, booking.sold_stay());
-            for line in &terms.lines {
-                let nights = sold.check_in.until(sold.check_out).zip(line.nightly_room());
+            let terms = &booking.terms;
+            for (sold, line) in booking.sold_lines() {
+                let nights = sold.dates().zip(line.nightly_room());
                 for (night, revenue) in nights.filter(|it| (self.from..=self.to).contains(&it.0)) {
                     let sales = self.sales(&booking, NOW, line.quantity.into(), revenue);
                     visit(terms, (line.room_type, night), sales);

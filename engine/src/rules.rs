@@ -53,6 +53,9 @@ pub enum Feature {
     UnpaidQuota,
     /// An expired hold frees its use of a promotion at once, even if its hotel has another partner.
     PromoFollowsHolds,
+    /// A booking is made of numbered rooms, which keep what they were sold with and change one by one.
+    /// Staff agree prices and override restrictions, and a plan can fix the dates.
+    Rooms,
 }
 
 impl Feature {
@@ -79,7 +82,8 @@ impl Feature {
             | Self::ForgottenArrivals
             | Self::UndoRestoresDebt
             | Self::UnpaidQuota
-            | Self::PromoFollowsHolds => Rules(3),
+            | Self::PromoFollowsHolds
+            | Self::Rooms => Rules(3),
         }
     }
 }

@@ -179,6 +179,7 @@ fn rate_plan(meal_plan: MealPlan) -> RatePlanDraft {
             parent: RatePlanIx(4),
             by: Adjustment::Absolute(Amount(-0x0A0B)),
         }),
+        date_changes: holdfast_engine::catalogue::DateChanges::Always,
     }
 }
 
@@ -247,6 +248,8 @@ fn hold() -> Hold {
                 adults: 2,
                 children: vec![3, 11],
                 quote: Some((Version { rates: 6, taxes: 1 }, quote)),
+                agreed_total: None,
+                stay: None,
             },
             HoldLine {
                 room_type: RoomTypeIx(7),
@@ -255,6 +258,8 @@ fn hold() -> Hold {
                 adults: 1,
                 children: Vec::new(),
                 quote: None,
+                agreed_total: None,
+                stay: None,
             },
         ],
         ttl_s: 900,
@@ -401,6 +406,7 @@ pub fn samples() -> Vec<Verb> {
                 check_in: Some(Night(20_779)),
                 check_out: None,
                 lines: Some(hold().lines),
+                ..StayRequest::default()
             },
             guest: Some(confirm().guest),
             guest_key: confirm().guest_key,

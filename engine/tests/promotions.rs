@@ -326,7 +326,7 @@ fn a_cap_below_what_is_used_is_accepted_and_nothing_more_is_given() {
 fn modify(booking: BookingId, lines: &[HoldLine], (from, nights): (u16, u16)) -> Verb {
     let (check_in, check_out) = (Some(night(from)), Some(night(from + nights)));
     let lines = (!lines.is_empty()).then(|| lines.to_vec());
-    let wanted = StayRequest { check_in, check_out, lines };
+    let wanted = StayRequest { check_in, check_out, lines, ..StayRequest::default() };
     Verb::Modify(Modify { principal: OWNER, ..changes::change(booking, wanted) })
 }
 

@@ -52,6 +52,10 @@ fn booking_before() -> Booking {
         policy: Policy { tiers: vec![tier] }.into(),
         deposit: Deposit::Fixed(Amount(0x0A0B)),
         deadlines: Few::default(),
+        delay: 0,
+        meals: None,
+        date_changes: holdfast_engine::catalogue::DateChanges::Always,
+        is_agreed: false,
     };
     let terms = Terms {
         id: HoldId(0x0102_0304_0506_0708_090A_0B0C_0D0E_0F10),
@@ -74,6 +78,7 @@ fn booking_before() -> Booking {
                 off: Amount(9_998),
                 min_nights: 2,
             })),
+            ..Links::default()
         }
         .boxed(),
         created_ms: LogTimeMs(1_795_315_200_000),
@@ -202,7 +207,8 @@ fn the_bytes_of_a_decision_never_change() {
         (Initiator::Hotel, "01", Reason::Staff("a".to_owned()), "01000000010000000000000061"),
         (Initiator::Marketplace, "02", Reason::None, "00000000"),
     ] {
-        let decision = Decision { version: 2, initiator, waived: Amount(8), reason };
+        let decision =
+            Decision { version: 2, initiator, waived: Amount(8), reason, ..Decision::default() };
         let decision = Some(Box::new(decision));
         let record = with_ledger(Ledger { decision, ..Ledger::new(Amount(7), None) });
         // No steps, then the decision.

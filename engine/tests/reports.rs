@@ -43,7 +43,7 @@ fn sell(world: &mut World, product: Product, principal: Principal, sale: Sale) -
 }
 
 fn give_away(world: &mut World, product: Product) -> BookingId {
-    let sale = Sale { channel: Some("owner".to_owned()), complimentary: true };
+    let sale = Sale { channel: Some("owner".to_owned()), complimentary: true, overrides: false };
     let Outcome::Held { terms, .. } = sell(world, product, OWNER, sale) else { panic!("refused") };
     assert_eq!(terms.total, Amount::ZERO);
     let confirm = Confirm { principal: OWNER, ..world.confirmation(terms.id) };
@@ -193,9 +193,17 @@ fn goodwill_write_offs_and_chargebacks_lower_what_is_earned() {
 #[test]
 fn only_the_hotel_says_how_a_stay_was_sold() {
     let (mut world, product) = World::open(10);
-    let by = |channel: &str| Sale { channel: Some(channel.to_owned()), complimentary: false };
+    let by = |channel: &str| Sale {
+        channel: Some(channel.to_owned()),
+        complimentary: false,
+        overrides: false,
+    };
     for (principal, sale, code) in [
-        (GUEST, Sale { channel: None, complimentary: true }, Some(Code::Malformed)),
+        (
+            GUEST,
+            Sale { channel: None, complimentary: true, overrides: false },
+            Some(Code::Malformed),
+        ),
         (OWNER, by(&"a".repeat(CHANNEL_BYTES_MAX)), None),
         (OWNER, by(&"a".repeat(CHANNEL_BYTES_MAX + 1)), Some(Code::Malformed)),
         (OWNER, by("Walk in"), Some(Code::Malformed)),

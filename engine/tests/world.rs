@@ -319,6 +319,8 @@ pub fn hold_line(product: Product, quantity: u16) -> HoldLine {
         adults: 2,
         children: Vec::new(),
         quote: None,
+        agreed_total: None,
+        stay: None,
     }
 }
 

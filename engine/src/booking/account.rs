@@ -5,6 +5,7 @@
 //! **Invariant**: [`Account::adds_up`].
 
 use super::ledger::{Kind, State};
+use super::rooms::Rooms;
 use super::{AT_HOTEL, Balance, Booking, Payment, Settlement, Status};
 use crate::civil::LogTimeMs;
 use crate::money::Amount;
@@ -115,7 +116,18 @@ impl Booking {
     pub fn price(&self) -> Amount {
         match self.status {
             Status::Cancelled(ended) | Status::NoShow(ended) => ended.fee,
-            _ => self.terms.total.max(self.fee_floor),
+            _ => self.price_of_stay(),
+        }
+    }
+
+    /// The total with what changes have retained.
+    #[must_use]
+    pub fn price_of_stay(&self) -> Amount {
+        match self.terms.stored_rooms() {
+            Some(rooms) => {
+                rooms.iter().map(Rooms::retained).fold(self.terms.total, Amount::saturating_add)
+            }
+            None => self.terms.total.max(self.fee_floor),
         }
     }
 
@@ -140,7 +152,7 @@ impl Booking {
     /// What remains to be paid or refunded unless the booking is cancelled.
     #[must_use]
     pub fn balance(&self) -> Balance {
-        let price = self.terms.total.max(self.fee_floor);
+        let price = self.price_of_stay();
         let account = Account::of(price, &self.payment, Pending::Counts);
         let at_hotel = match self.status {
             Status::CheckedOut(_) => Amount::ZERO,

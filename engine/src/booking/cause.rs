@@ -7,6 +7,8 @@ use super::{Booking, Sealed};
 use crate::codec::{Decode, Encode};
 use crate::limits::REASON_BYTES_MAX;
 use crate::money::Amount;
+use crate::stay::{Changed, StayRequest};
+use crate::stored;
 
 /// Whose wish it is. The tags of this and [`Reason`] are stored: append only.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Encode, Decode)]
@@ -58,10 +60,20 @@ pub struct Fee {
     /// The most that this initiator's request may cost.
     pub most: Amount,
     pub charged: Amount,
+    /// If the change is of one room: what the others retain, which is in none of the amounts above.
+    pub of_other_rooms: Amount,
+}
+
+impl Fee {
+    /// The amount that replies show, and that a caller expects.
+    #[must_use]
+    pub const fn shown(self) -> Amount {
+        self.charged.saturating_add(self.of_other_rooms)
+    }
 }
 
 /// What a booking keeps of the cause of its last change, or of its end.
-#[derive(Debug, Clone, PartialEq, Eq, Encode, Decode)]
+#[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Decision {
     /// The version of the booking that it made.
     pub version: u32,
@@ -69,7 +81,15 @@ pub struct Decision {
     /// What the policy would have cost beyond the fee, minor units.
     pub waived: Amount,
     pub reason: Reason,
+    /// Staff have passed closures and rules about the stay.
+    pub overrides: bool,
+    /// Staff have named the price of a room.
+    pub agrees_price: bool,
+    /// The hotel has moved a room for less than today's price.
+    pub is_free_upgrade: bool,
 }
+
+stored!(Decision { version, initiator, waived } tagged { 1 => overrides, 2 => agrees_price, 3 => is_free_upgrade } { reason });
 
 impl Cause {
     /// The fee of a cancellation or a no-show that costs `of_policy` by the policy.
@@ -78,39 +98,53 @@ impl Cause {
         self.lowered(of_policy, Amount::ZERO)
     }
 
-    /// What is retained after a change to a new `total`, and the booking's new
-    /// [`Booking::fee_floor`]. `cancelling` is the policy's fee for the booking as it was.
-    #[must_use]
-    pub fn changing(&self, before: &Booking, total: Amount, cancelling: Amount) -> (Fee, Amount) {
-        let retained = |floor: Amount, total| floor.saturating_sub(total).max(Amount::ZERO);
-        // What the guest's earlier changes have cost stays.
-        let earlier = retained(before.fee_floor, before.terms.total);
-        let earlier = earlier.min(retained(before.fee_floor, total));
-        let fee = self.lowered(retained(cancelling, total), earlier);
-        let floor = if self.initiator == Initiator::Guest { cancelling } else { before.fee_floor };
-        (fee, floor.min(total.saturating_add(fee.charged)))
-    }
-
-    fn lowered(&self, of_policy: Amount, of_others: Amount) -> Fee {
+    pub(crate) fn lowered(&self, of_policy: Amount, of_others: Amount) -> Fee {
         let most = if self.initiator == Initiator::Guest { of_policy } else { of_others };
-        Fee { of_policy, most, charged: self.fee.map_or(most, |fee| fee.min(most)) }
+        Fee {
+            of_policy,
+            most,
+            charged: self.fee.map_or(most, |fee| fee.min(most)),
+            of_other_rooms: Amount::ZERO,
+        }
     }
 
     /// Whether `fee` is what the caller was shown, if the caller said so.
     #[must_use]
     pub fn expects(&self, fee: Fee) -> bool {
-        self.expected_fee.is_none_or(|expected| expected == fee.charged)
+        self.expected_fee.is_none_or(|expected| expected == fee.shown())
     }
 
     /// The booking with the decision that makes its next version.
     #[must_use]
     pub fn noted(&self, booking: &Booking, fee: Fee) -> Booking {
+        self.noted_with(booking, fee, &Decision::default())
+    }
+
+    /// The same for a change.
+    #[must_use]
+    pub fn noted_change(
+        &self,
+        booking: &Booking,
+        wanted: &StayRequest,
+        changed: &Changed,
+    ) -> Booking {
+        let exceptions = Decision {
+            overrides: wanted.overrides,
+            agrees_price: wanted.agrees_price(),
+            is_free_upgrade: changed.is_free_upgrade,
+            ..Decision::default()
+        };
+        self.noted_with(booking, changed.fee, &exceptions)
+    }
+
+    fn noted_with(&self, booking: &Booking, fee: Fee, exceptions: &Decision) -> Booking {
         let mut noted = booking.clone();
         noted.payment.ledger_mut().decision = Some(Box::new(Decision {
             version: booking.version + 1,
             initiator: self.initiator,
             waived: fee.of_policy.saturating_sub(fee.charged),
             reason: self.reason.clone(),
+            ..*exceptions
         }));
         noted
     }

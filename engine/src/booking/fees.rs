@@ -16,6 +16,12 @@ use crate::zone::Zone;
 /// time of its last change. `zone` is used for terms without deadlines of their own.
 #[must_use]
 pub fn cancelling(booking: &Booking, at_ms: LogTimeMs, zone: &Zone) -> Amount {
+    if let Some(all) = booking.terms.stored_rooms() {
+        return all
+            .iter()
+            .map(|rooms| rooms.cancelling(at_ms))
+            .fold(Amount::ZERO, Amount::saturating_add);
+    }
     let fee = sum(booking, |line, priced| {
         line.policy.fee(priced, at_ms, &line.deadlines(booking.terms.check_in, zone))
     });

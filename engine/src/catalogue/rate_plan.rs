@@ -10,6 +10,8 @@ use super::{
 use crate::codec::{Decode, Encode};
 use crate::ids::{RatePlanId, RatePlanIx, RoomTypeIx};
 use crate::money::Amount;
+use crate::rules::{Feature, Rules};
+use crate::stored;
 
 /// What meals a plan includes.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, Encode, Decode)]
@@ -21,8 +23,17 @@ pub enum MealPlan {
     AllInclusive,
 }
 
+/// When a guest may move a stay to other dates. The tags are stored: append only.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Encode, Decode)]
+pub enum DateChanges {
+    #[default]
+    Always,
+    /// Only while cancelling the room is free.
+    WhileFree,
+}
+
 /// A rate plan as its partner describes it.
-#[derive(Debug, Clone, PartialEq, Eq, Encode, Decode)]
+#[derive(Debug, Clone, PartialEq, Eq)]
 pub struct RatePlanDraft {
     pub name: Text,
     pub meal_plan: MealPlan,
@@ -40,7 +51,13 @@ pub struct RatePlanDraft {
     pub occupancy: Occupancies,
     /// If set, prices are computed from another plan's and cannot be written.
     pub derived_from: Option<Derivation>,
+    /// Any but the default needs [`Feature::Rooms`].
+    pub date_changes: DateChanges,
 }
+
+stored!(RatePlanDraft {
+    name, meal_plan, tax_inclusive, policy, deposit, rules, price_min, price_max, occupancy,
+} tagged { 1 => date_changes } { derived_from });
 
 impl RatePlanDraft {
     /// Whether all bounds hold.
@@ -56,6 +73,12 @@ impl RatePlanDraft {
             && fits(self.price_min)
             && fits(self.price_max)
             && !is_below(self.price_max, self.price_min)
+    }
+
+    /// Whether a log with these rules can have it.
+    #[must_use]
+    pub fn is_known_to(&self, rules: Rules) -> bool {
+        self.date_changes == DateChanges::Always || rules.has(Feature::Rooms)
     }
 
     /// Whether it contains an amount of money, apart from the prices of its nights.

@@ -306,7 +306,7 @@ impl Steps for AddRatePlan {
     /// deep, too many plans below one parent), the id is taken, the partner's share, the room
     /// type's, the hotel's, capacity.
     fn validate(&self, writer: &Writer) -> Result<Self::Valid, Stop> {
-        if !self.draft.is_valid() {
+        if !self.draft.is_valid() || !self.draft.is_known_to(writer.shared.rules()) {
             return Err(Code::Malformed.into());
         }
         let found = writer.room_type_for(self.room_type, self.principal);
@@ -362,7 +362,7 @@ impl Steps for ChangeRatePlan {
     /// the hotel, cycle, too deep, too many plans below one parent). A plan that is no longer
     /// derived keeps the prices it had.
     fn validate(&self, writer: &Writer) -> Result<Self::Valid, Stop> {
-        if !self.draft.is_valid() {
+        if !self.draft.is_valid() || !self.draft.is_known_to(writer.shared.rules()) {
             return Err(Code::Malformed.into());
         }
         let known = writer.shared.rate_plans.get_full(self.rate_plan.0);

@@ -48,7 +48,8 @@ impl Decide {
         }
         let ending = |writer: &Writer, (booking, of_policy): (Arc<Booking>, _)| {
             let fee = self.cause.ending(of_policy);
-            Ok((self.noted(writer, &booking, fee)?, fee.charged))
+            self.check_cause(writer, &booking, fee)?;
+            Ok((Arc::new(self.cause.noted(&booking, fee)), fee.charged))
         };
         let outcome = match &self.act {
             Act::Cancel(verb) => writer
@@ -58,19 +59,22 @@ impl Decide {
                 .validate(|writer| ending(writer, verb.validate(writer)?))
                 .map(|valid| verb.apply(valid, writer)),
             Act::Modify(verb) => writer
-                .validate(|writer| self.changing(writer, verb.validate(writer)?))
+                .validate(|writer| self.changing(writer, verb))
                 .map(|valid| verb.apply(valid, writer)),
         };
         outcome.unwrap_or_else(|refusal| refusal)
     }
 
-    fn changing(&self, writer: &Writer, valid: Modification) -> Result<Modification, Stop> {
-        let Modification { booking, terms, fee_floor } = valid;
-        let (fee, fee_floor) = self.cause.changing(&booking, terms.total, fee_floor);
-        Ok(Modification { booking: self.noted(writer, &booking, fee)?, terms, fee_floor })
+    fn changing(&self, writer: &Writer, verb: &Modify) -> Result<Modification, Stop> {
+        let Modification { booking, changed } = verb.check(writer, &self.cause)?;
+        self.check_cause(writer, &booking, changed.fee)?;
+        Ok(Modification {
+            booking: self.cause.noted_change(&booking, &verb.wanted, &changed).into(),
+            changed,
+        })
     }
 
-    fn noted(&self, writer: &Writer, booking: &Booking, fee: Fee) -> Result<Arc<Booking>, Stop> {
+    fn check_cause(&self, writer: &Writer, booking: &Booking, fee: Fee) -> Result<(), Stop> {
         let hotel = writer.shared.hotels.get_full(booking.terms.hotel.0).ok_or(Code::NotFound)?;
         let is_own_wish = self.cause.initiator == Initiator::Guest && self.cause.fee.is_none();
         if !is_own_wish && !self.act.principal().acts_for(hotel.partner) {
@@ -79,6 +83,6 @@ impl Decide {
         if !self.cause.expects(fee) {
             return Err(Code::PriceChanged.into());
         }
-        Ok(Arc::new(self.cause.noted(booking, fee)))
+        Ok(())
     }
 }

@@ -4,8 +4,8 @@ use std::sync::Arc;
 
 use crate::admission::Demand;
 use crate::catalogue::Hotel;
-use crate::codec::by_hand::{DecodeError, Decoder, EncodeError, Encoder, impl_borrow_decode};
-use crate::codec::{Decode, Encode, Widened};
+use crate::stored;
+
 use crate::command::{Due, Principal, Steps, Stop};
 use crate::event::Event;
 use crate::hold::{self, Line, Lines, Links, Sale, Status, Terms};
@@ -22,7 +22,7 @@ use crate::refusal::{Code, Refusal};
 use crate::rules::Feature;
 use crate::state::owners::Kept;
 use crate::state::{Unpaid, Writer};
-use crate::stay::{self, Stay};
+use crate::stay::{self, Stay, Supplement};
 use crate::trial;
 
 /// A guest's request, priced at the door.
@@ -49,39 +49,8 @@ pub struct Hold {
     pub sale: Option<Box<Sale>>,
 }
 
-impl Encode for Hold {
-    fn encode<E: Encoder>(&self, encoder: &mut E) -> Result<(), EncodeError> {
-        let Self { id, hotel, principal, stay, lines, ttl_s, expected_total, .. } = self;
-        let Self { client_reference, block, promo, sale, .. } = self;
-        (id, hotel, principal, stay, lines, ttl_s, expected_total).encode(encoder)?;
-        (client_reference, block, Widened(promo.as_ref(), sale.as_ref())).encode(encoder)
-    }
-}
-
-impl<C> Decode<C> for Hold {
-    fn decode<D: Decoder<Context = C>>(decoder: &mut D) -> Result<Self, DecodeError> {
-        let (id, hotel, principal, stay, lines, ttl_s, expected_total) = Decode::decode(decoder)?;
-        let (client_reference, block, Widened(promo, sale)) = Decode::decode(decoder)?;
-        Ok(Self {
-            id,
-            hotel,
-            principal,
-            stay,
-            lines,
-            ttl_s,
-            expected_total,
-            client_reference,
-            block,
-            promo,
-            sale,
-        })
-    }
-}
-
-impl_borrow_decode!(Hold);
-
 /// A number of rooms of one type, on one rate plan.
-#[derive(Debug, Clone, PartialEq, Eq, Encode, Decode)]
+#[derive(Debug, Clone, PartialEq, Eq)]
 pub struct HoldLine {
     pub room_type: RoomTypeIx,
     pub rate_plan: RatePlanIx,
@@ -94,6 +63,22 @@ pub struct HoldLine {
     /// The door's quote, and the versions of what it was made from. Apply uses it if these versions
     /// are still current, and makes a new quote if not.
     pub quote: Option<(quote::Version, RoomQuote)>,
+    /// For one room, with service charge and taxes, in place of the calendar's price. Only staff agree
+    /// one. This and the next field need [`Feature::Rooms`].
+    pub agreed_total: Option<Amount>,
+    /// Only in a change: its dates, if they differ from the booking's.
+    pub stay: Option<Stay>,
+}
+
+stored!(HoldLine { room_type, rate_plan, quantity, adults, children } tagged { 1 => agreed_total, 2 => stay } { quote });
+
+impl HoldLine {
+    pub(crate) fn is_well_formed(&self) -> bool {
+        (1..=LINE_QUANTITY_MAX).contains(&self.quantity)
+            && self.adults >= 1
+            && self.children.len() <= CHILDREN_MAX
+            && self.agreed_total.is_none_or(Amount::is_room_total)
+    }
 }
 
 /// The lines of a request that passed all checks, and their total price.
@@ -102,6 +87,7 @@ pub(crate) struct Priced {
     pub(super) currency: Currency,
     pub(super) total: Amount,
     promo: Option<Box<Taken>>,
+    supplements: Vec<Supplement>,
 }
 
 /// Who the rooms are for.
@@ -149,6 +135,18 @@ impl Hold {
         )
     }
 
+    /// Whether it passes closures and rules about the stay.
+    #[must_use]
+    pub fn overrides(&self) -> bool {
+        self.sale.as_ref().is_some_and(|sale| sale.overrides)
+    }
+
+    /// Whether it has something that needs [`Feature::Rooms`].
+    #[must_use]
+    pub fn needs_rooms(&self) -> bool {
+        self.overrides() || self.lines.iter().any(|line| line.agreed_total.is_some())
+    }
+
     /// Repeats the request behind these terms, without its quotes, so that it is priced again.
     pub(super) fn again(terms: &Terms, ttl_s: u32) -> Self {
         let line = |line: &Line| HoldLine {
@@ -158,6 +156,8 @@ impl Hold {
             adults: line.adults,
             children: line.children.to_vec(),
             quote: None,
+            agreed_total: line.is_agreed.then_some(line.quote.total),
+            stay: None,
         };
         Self {
             id: terms.id,
@@ -194,11 +194,8 @@ impl Hold {
                     && sale.channel.as_deref().is_none_or(Sale::is_channel)
                     && !(sale.complimentary && self.promo.is_some())
             })
-            && self.lines.iter().all(|line| {
-                (1..=LINE_QUANTITY_MAX).contains(&line.quantity)
-                    && line.adults >= 1
-                    && line.children.len() <= CHILDREN_MAX
-            })
+            && self.lines.iter().all(|line| line.is_well_formed() && line.stay.is_none())
+            && (self.principal.is_staff() || !self.needs_rooms())
     }
 
     /// Creates the hold at this price. `waitlist` is the entry that it is an offer for, if any.
@@ -208,7 +205,7 @@ impl Hold {
         priced: Priced,
         waitlist: Option<WaitId>,
     ) -> hold::Hold {
-        let Priced { lines, currency, total, promo } = priced;
+        let Priced { lines, currency, total, promo, supplements } = priced;
         let (client_reference, sale) = (self.client_reference.clone(), self.sale.clone());
         let terms = Terms {
             id: self.id,
@@ -220,7 +217,16 @@ impl Hold {
             total,
             currency,
             tax_version: writer.shared.tax_version(),
-            links: Links { client_reference, block: self.block, waitlist, promo, sale }.boxed(),
+            links: Links {
+                client_reference,
+                block: self.block,
+                waitlist,
+                promo,
+                sale,
+                supplements,
+                rooms: Vec::new(),
+            }
+            .boxed(),
             created_ms: writer.now_ms,
             basis: if writer.is_legacy { None } else { writer.basis_of(self.hotel) },
         };
@@ -253,6 +259,9 @@ impl Hold {
     /// of [`Self::validate`].
     pub(super) fn check(&self, writer: &Writer, taker: Taker) -> Result<Priced, Stop<Refusal>> {
         let shared = &writer.shared;
+        if self.needs_rooms() && !shared.has(Feature::Rooms) {
+            return Err(Code::Malformed.into());
+        }
         let guard = shared.hotels.get(self.hotel.0);
         let Some(hotel) = guard.as_ref().and_then(|guard| guard.as_ref()) else {
             return Err(Code::NotFound.into());
@@ -263,7 +272,7 @@ impl Hold {
         }
         let sold_ms =
             stay::time_of_sale(shared, hotel, self.principal, self.stay.check_in, writer.now_ms);
-        stay::check_dates(shared, hotel, self.stay, sold_ms)?;
+        stay::check_dates_of_sale(shared, hotel, self.stay, sold_ms, self.overrides())?;
         writer.check_settled(Due::Hotel(self.hotel))?;
         if !trial::skips_validation() {
             stay::check_lines(shared, hotel, self, sold_ms)?;
@@ -289,7 +298,8 @@ impl Hold {
         if self.expected_total.is_some_and(|expected| expected != total) {
             return Err(Refusal { total: Some(total), ..Code::PriceChanged.into() }.into());
         }
-        Ok(Priced { lines, currency: hotel.draft.currency, total, promo })
+        let supplements = stay::supplements::of_lines(shared, hotel, self.stay, &lines);
+        Ok(Priced { lines, currency: hotel.draft.currency, total, promo, supplements })
     }
 
     /// Like [`Self::check`], for an offer to someone on the waitlist. If the promotion no longer

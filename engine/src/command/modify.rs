@@ -3,18 +3,19 @@
 use std::sync::Arc;
 
 use super::confirm::{fits_sealed, fits_wrapped};
-use crate::booking::{Booking, Sealed, WrappedKey, fees};
+use crate::booking::cause::Cause;
+use crate::booking::{Booking, Sealed, WrappedKey};
 use crate::codec::{Decode, Encode};
-use crate::command::{Due, HoldLine, Principal, Steps, Stop};
+use crate::command::{Due, Principal, Steps, Stop};
 use crate::event::{Before, Event};
-use crate::hold::Terms;
+
 use crate::ids::BookingId;
-use crate::limits::{CHILDREN_MAX, HOLD_LINES_MAX, LINE_QUANTITY_MAX};
+
 use crate::money::Amount;
 use crate::outcome::Outcome;
 use crate::refusal::{Code, Refusal};
 use crate::state::Writer;
-use crate::stay::{StayRequest, check_change_in_log};
+use crate::stay::{Change, Changed, StayRequest};
 
 /// Changes a booking to what is wanted. Its own nights count as free, new nights are taken before
 /// old ones are returned, and nights that it keeps also keep their price.
@@ -36,48 +37,18 @@ pub struct Modify {
 /// A change that passed all checks.
 pub(crate) struct Modification {
     pub(super) booking: Arc<Booking>,
-    pub(super) terms: Terms,
-    /// What cancelling the booking would cost before the change.
-    pub(super) fee_floor: Amount,
+    pub(super) changed: Changed,
 }
 
 impl Steps for Modify {
     type Valid = Modification;
 
-    /// Refusals in order: malformed, not found, version mismatch, then those of
-    /// [`crate::stay::check_change`], quota, price changed, an inconsistent state.
     fn validate(&self, writer: &Writer) -> Result<Modification, Stop> {
-        if !self.is_well_formed() {
-            return Err(Code::Malformed.into());
-        }
-        let found = writer.booking_for(self.booking, self.principal);
-        let (booking, hotel) = found.ok_or(Code::NotFound)?;
-        if self.version.is_some_and(|version| version != booking.version) {
-            return Err(Code::VersionMismatch.into());
-        }
-        writer.check_settled(Due::Hotel(hotel.ix))?;
-        writer.check_promo_settled(&booking)?;
-        self.guest.iter().try_for_each(|sealed| writer.check_guest(sealed.guest))?;
-        let terms = check_change_in_log(writer, &hotel, &booking, &self.wanted, self.principal)?;
-        if let Some(unpaid) =
-            writer.shared.unpaid_after(self.principal, &booking, &terms, writer.now_ms)
-        {
-            writer.check_quota(self.principal, &hotel, unpaid)?;
-        }
-        if self.expected_total.is_some_and(|expected| expected != terms.total) {
-            return Err(Refusal { total: Some(terms.total), ..Code::PriceChanged.into() }.into());
-        }
-        if !writer.cells_sold(&booking) || !writer.promo_committed(&booking.terms) {
-            return Err(Code::Invariant.into());
-        }
-        let zone = writer.zone_of(&booking.terms, &hotel);
-        let cancelling = if writer.is_legacy { fees::legacy_cancelling } else { fees::cancelling };
-        let fee_floor = cancelling(&booking, writer.now_ms, &zone);
-        Ok(Modification { booking, terms, fee_floor })
+        self.check(writer, &Cause::default())
     }
 
     fn apply(&self, valid: Modification, writer: &mut Writer) -> Outcome {
-        let Modification { booking, terms, fee_floor } = valid;
+        let Modification { booking, changed: Changed { terms, fee_floor, .. } } = valid;
         let changed = Arc::new(Booking {
             terms: Arc::new(terms),
             guest: self.guest.clone().map_or_else(|| Arc::clone(&booking.guest), Arc::new),
@@ -98,17 +69,50 @@ impl Steps for Modify {
 }
 
 impl Modify {
-    fn is_well_formed(&self) -> bool {
-        let lines = self.wanted.lines.as_deref();
-        lines.is_none_or(|lines| (1..=HOLD_LINES_MAX).contains(&lines.len()))
-            && lines.unwrap_or_default().iter().all(is_line)
+    /// Refusals in order: malformed, not found, version mismatch, then those of
+    /// [`Change::check`], quota, price changed, an inconsistent state.
+    pub(super) fn check(&self, writer: &Writer, cause: &Cause) -> Result<Modification, Stop> {
+        if !self.is_well_formed(writer) {
+            return Err(Code::Malformed.into());
+        }
+        let found = writer.booking_for(self.booking, self.principal);
+        let (booking, hotel) = found.ok_or(Code::NotFound)?;
+        if self.version.is_some_and(|version| version != booking.version) {
+            return Err(Code::VersionMismatch.into());
+        }
+        writer.check_settled(Due::Hotel(hotel.ix))?;
+        writer.check_promo_settled(&booking)?;
+        self.guest.iter().try_for_each(|sealed| writer.check_guest(sealed.guest))?;
+        let change = Change {
+            shared: &writer.shared,
+            hotel: &hotel,
+            zone: &writer.zone_of(&booking.terms, &hotel),
+            booking: &booking,
+            wanted: &self.wanted,
+            cause,
+            principal: self.principal,
+            now: writer.now_ms,
+            is_legacy: writer.is_legacy,
+        };
+        let changed = change.check()?;
+        let terms = &changed.terms;
+        if let Some(unpaid) =
+            writer.shared.unpaid_after(self.principal, &booking, terms, writer.now_ms)
+        {
+            writer.check_quota(self.principal, &hotel, unpaid)?;
+        }
+        if self.expected_total.is_some_and(|expected| expected != terms.total) {
+            return Err(Refusal { total: Some(terms.total), ..Code::PriceChanged.into() }.into());
+        }
+        if !writer.cells_sold(&booking) || !writer.promo_committed(&booking.terms) {
+            return Err(Code::Invariant.into());
+        }
+        Ok(Modification { booking, changed })
+    }
+
+    fn is_well_formed(&self, writer: &Writer) -> bool {
+        self.wanted.is_well_formed(writer.shared.rules(), self.principal)
             && self.guest.as_ref().is_none_or(fits_sealed)
             && self.guest_key.as_ref().is_none_or(fits_wrapped)
     }
-}
-
-fn is_line(line: &HoldLine) -> bool {
-    (1..=LINE_QUANTITY_MAX).contains(&line.quantity)
-        && line.adults >= 1
-        && line.children.len() <= CHILDREN_MAX
 }

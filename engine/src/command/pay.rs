@@ -48,7 +48,7 @@ impl Pay {
                 let Some(before) = writer.shared.bookings.get(&id) else {
                     return Code::NotFound.into();
                 };
-                let cost = before.terms.total.max(before.fee_floor);
+                let cost = before.price_of_stay();
                 write(writer, &before, |ledger| _ = ledger.agreed.get_or_insert(cost));
                 Outcome::Done
             }

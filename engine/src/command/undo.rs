@@ -27,7 +27,7 @@ pub struct Undo {
 
 impl Steps for Undo {
     /// The booking, its earlier status, and the rooms that it gets back.
-    type Valid = (Arc<Booking>, Status, Demand);
+    type Valid = (Arc<Booking>, Status, Vec<Demand>);
 
     /// Refusals in order: malformed, not found (or not allowed for this principal), nothing to undo,
     /// version mismatch, too late or a full ledger, too few rooms. Closed nights and restrictions do
@@ -51,17 +51,16 @@ impl Steps for Undo {
         }
         writer.check_settled(Due::Hotel(hotel.ix))?;
         let freed = Stay { check_in: booking.sold_stay().check_out, check_out: terms.check_out };
-        let rooms = terms.lines.iter().map(|line| (line.room_type, u32::from(line.quantity)));
-        let demand = Demand::of(freed, rooms);
-        writer.check_retaking(terms.block(), &demand)?;
-        Ok((booking, status, demand))
+        let demands = terms.demands(freed);
+        writer.check_retaking(terms.block(), &demands)?;
+        Ok((booking, status, demands))
     }
 
-    fn apply(&self, (mut booking, status, demand): Self::Valid, writer: &mut Writer) -> Outcome {
+    fn apply(&self, (mut booking, status, demands): Self::Valid, writer: &mut Writer) -> Outcome {
         for reversal in reversals(writer, &booking) {
             booking = RecordStep::next(&booking, reversal).record(&booking, writer);
         }
-        writer.retake(booking.terms.block(), &demand);
+        demands.iter().for_each(|demand| writer.retake(booking.terms.block(), demand));
         writer.move_booking(booking, status)
     }
 }

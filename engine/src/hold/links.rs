@@ -1,11 +1,14 @@
-//! What a hold refers to besides its rooms: a client's name for it, a block, a waitlist entry, a
-//! promotion, the way it was sold.
+//! What terms have besides their lines: a client's name for them, a block, a waitlist entry, a
+//! promotion, the way they were sold, supplements, and the rooms of a changed booking.
 //!
 //! Most holds have none of them, so their terms have one empty pointer for all.
 
 use super::{Sale, Terms};
+use crate::booking::rooms::Rooms;
 use crate::ids::{BlockId, WaitId};
 use crate::promo::Taken;
+use crate::stay::Supplement;
+use crate::tagged;
 
 /// The optional parts of [`Terms`].
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
@@ -15,7 +18,13 @@ pub struct Links {
     pub waitlist: Option<WaitId>,
     pub promo: Option<Box<Taken>>,
     pub sale: Option<Box<Sale>>,
+    /// Those of its lines. Stored rooms have their own.
+    pub supplements: Vec<Supplement>,
+    /// Read them with [`Terms::numbered_rooms`].
+    pub rooms: Vec<Rooms>,
 }
+
+tagged!(Links { 1 => supplements, 2 => rooms });
 
 impl Links {
     /// As terms keep them: `None` if there are none, so that equal terms compare equal.

@@ -2,19 +2,24 @@
 //!
 //! **Invariant**: only a partner or an admin says either; the stays of guests and agents are paid.
 
-use crate::codec::{Decode, Encode};
+use crate::stored;
+
 use crate::command::Principal;
 use crate::limits::CHANNEL_BYTES_MAX;
 use crate::quote::Discount;
 
 /// What a partner or an admin says about a stay. The default says nothing.
-#[derive(Debug, Clone, PartialEq, Eq, Default, Encode, Decode)]
+#[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Sale {
     /// See [`Sale::is_channel`]. `None` for [`Sale::usual_channel`].
     pub channel: Option<String>,
     /// Every night is free of charge, also those that a change adds.
     pub complimentary: bool,
+    /// It passes closures and rules about the stay. Needs [`crate::Feature::Rooms`].
+    pub overrides: bool,
 }
+
+stored!(Sale { channel } tagged { 1 => overrides } { complimentary });
 
 impl Sale {
     /// What a complimentary stay takes off its price.

@@ -8,7 +8,7 @@ use std::iter::Sum;
 use std::ops::{Add, AddAssign, Neg, Sub, SubAssign};
 
 use crate::codec::{Decode, Encode};
-use crate::limits::PRICE_MAX;
+use crate::limits::{MAX_STAY_MAX, PRICE_MAX};
 
 /// Minor units of a currency, such as satang.
 #[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Encode, Decode)]
@@ -25,6 +25,12 @@ impl Amount {
     #[inline]
     pub const fn is_price(self) -> bool {
         0 <= self.0 && self.0 <= PRICE_MAX
+    }
+
+    /// Whether it can be the price of one room for a whole stay.
+    #[must_use]
+    pub const fn is_room_total(self) -> bool {
+        0 <= self.0 && self.0 <= PRICE_MAX * MAX_STAY_MAX as i64
     }
 
     #[must_use]

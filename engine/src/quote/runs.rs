@@ -61,13 +61,7 @@ pub fn in_runs(
     shares: &Shares,
 ) -> Option<RoomQuote> {
     let Nights { prices, extras } = nights;
-    let nothing = Parts {
-        room: Amount::ZERO,
-        service: Amount::ZERO,
-        vat: Amount::ZERO,
-        fee: Amount::ZERO,
-        total: Amount::ZERO,
-    };
+
     let discount = Amount::checked_sum(discounts.iter().copied())?;
     let extras = extras.into_iter().collect();
     let mut quote = RoomQuote {
@@ -82,7 +76,7 @@ pub fn in_runs(
     let listed = quote.nightly_listed();
     let (mut left, mut off) = (listed.as_slice(), discounts.as_slice());
     let mut runs = Vec::with_capacity(shares.0.len());
-    let mut whole = nothing;
+    let mut whole = Parts::default();
     for &(nights, taxes) in &shares.0 {
         let (these, later) = left.split_at_checked(usize::from(nights))?;
         let (these_off, later_off) = off.split_at_checked(usize::from(nights))?;
@@ -122,10 +116,8 @@ impl RoomQuote {
         part: impl Fn(&Parts) -> Amount,
         weights: &[Amount],
     ) -> Vec<Amount> {
-        let Self { room, service, vat, fee, total, .. } = *self;
         if self.nightly.runs().is_empty() {
-            let whole = Parts { room, service, vat, fee, total };
-            return split(part(&whole), weights).unwrap_or_default();
+            return split(part(&self.parts()), weights).unwrap_or_default();
         }
         let mut nights = Vec::with_capacity(weights.len());
         let mut left = weights;
@@ -139,7 +131,12 @@ impl RoomQuote {
 }
 
 impl Parts {
-    fn plus(self, other: Self) -> Option<Self> {
+    /// The part that listed prices stand for.
+    pub(crate) const fn on_basis(self, inclusive: bool) -> Amount {
+        if inclusive { self.total } else { self.room }
+    }
+
+    pub(crate) fn plus(self, other: Self) -> Option<Self> {
         Some(Self {
             room: self.room.checked_add(other.room)?,
             service: self.service.checked_add(other.service)?,

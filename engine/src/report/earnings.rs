@@ -34,13 +34,15 @@ impl Earnings {
             Status::Cancelled(_) => Self { cancellation_fees: account.price, waived_fees, ..base },
             Status::NoShow(_) => Self { no_show_fees: account.price, waived_fees, ..base },
             Status::Confirmed | Status::CheckedIn | Status::CheckedOut(_) => {
-                let nights = usize::from(booking.sold_stay().nights());
-                let add_sold = |sum: Amount, nightly: Vec<Amount>| {
-                    nightly.into_iter().take(nights).fold(sum, Amount::saturating_add)
-                };
                 let mut room_revenue = Amount::ZERO;
                 let mut with_taxes = Amount::ZERO;
-                for line in &booking.terms.lines {
+                for (sold, line) in booking.sold_lines() {
+                    let add_sold = |sum: Amount, nightly: Vec<Amount>| {
+                        nightly
+                            .into_iter()
+                            .take(sold.nights().into())
+                            .fold(sum, Amount::saturating_add)
+                    };
                     room_revenue = add_sold(room_revenue, line.nightly_room());
                     with_taxes = add_sold(with_taxes, line.nightly_total());
                 }

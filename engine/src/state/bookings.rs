@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use super::Writer;
+use super::blocks::Returned;
 use crate::admission::Demand;
 use crate::booking::timing::Timing;
 use crate::booking::{self, Booking};
@@ -88,8 +89,11 @@ impl Writer {
 
     /// Whether the booking's rooms are counted as sold in its cells.
     pub(crate) fn cells_sold(&self, booking: &Booking) -> bool {
-        let lines = &booking.terms.lines;
-        self.cells_carry(booking.sold_stay(), lines, |cell, rooms| cell.sold() >= rooms)
+        booking
+            .terms
+            .demands(booking.sold_stay())
+            .iter()
+            .all(|demand| self.cells_carry(demand, |cell, rooms| cell.sold() >= rooms))
     }
 
     /// Changes the booking's status and frees the rooms that are no longer sold to it.
@@ -119,14 +123,17 @@ impl Writer {
     pub(crate) fn check_retaking(
         &self,
         block: Option<BlockId>,
-        demand: &Demand,
+        demands: &[Demand],
     ) -> Result<(), Refusal> {
         let block = block.and_then(|id| self.shared.blocks.get(&id));
         let narrow = |rooms: u32| u16::try_from(rooms).unwrap_or(u16::MAX);
         let mut blockers = Vec::new();
-        for &(room_type, wanted) in demand.rooms() {
+        let all = demands
+            .iter()
+            .flat_map(|demand| demand.rooms().iter().map(|rooms| (demand.stay(), *rooms)));
+        for (stay, (room_type, wanted)) in all {
             let exists = self.shared.room_types.get_full(room_type.0).is_some_and(|it| !it.removed);
-            for night in demand.stay().check_in.until(demand.stay().check_out) {
+            for night in stay.dates() {
                 let Some(cell) = self.kept_cell(room_type, night) else { continue };
                 let left = block.as_ref().map_or(0, |block| block.left(room_type, night));
                 let free = if exists { cell.free() + left } else { 0 };
@@ -163,11 +170,17 @@ impl Writer {
         for takes in [true, false] {
             let these = moved.iter().filter(|(_, rooms)| (**rooms > 0) == takes);
             for (&(room_type, night), &rooms) in these.filter(|((_, night), _)| *night >= first) {
-                let stay = Stay { check_in: night, check_out: night.plus(1) };
-                self.rewrite(room_type, stay, |cell| {
-                    let (count, change) = (cell.sold(), rooms.unsigned_abs());
-                    cell.with_sold(if takes { count + change } else { self.less(count, change) })
-                });
+                let stay = Stay::of(night, 1);
+                let rooms = rooms.unsigned_abs();
+                match before.terms.block() {
+                    None if takes => {
+                        self.rewrite(room_type, stay, |cell| cell.with_sold(cell.sold() + rooms))
+                    }
+                    block if takes => self.retake(block, &Demand::of(stay, [(room_type, rooms)])),
+                    block => self.give_back(Returned { block, room_type, stay, rooms }, |cell| {
+                        cell.with_sold(self.less(cell.sold(), rooms))
+                    }),
+                }
             }
         }
         let terms = &changed.terms;
@@ -190,8 +203,8 @@ impl Writer {
 pub(super) fn moves(before: &Terms, after: &Terms) -> BTreeMap<(RoomTypeIx, Night), i32> {
     let mut moved: BTreeMap<_, i32> = BTreeMap::new();
     for (terms, sign) in [(before, -1), (after, 1)] {
-        for line in &terms.lines {
-            for night in terms.check_in.until(terms.check_out) {
+        for (stay, line) in terms.dated_lines() {
+            for night in stay.dates() {
                 let rooms = moved.entry((line.room_type, night)).or_default();
                 *rooms = rooms.saturating_add(sign * i32::from(line.quantity));
             }

@@ -75,15 +75,14 @@ impl Writer {
     /// always should; if not, the command is refused before it adds to the damage.
     pub(super) fn cells_carry(
         &self,
-        stay: Stay,
-        lines: &[Line],
+        demand: &Demand,
         can_give: impl Fn(Cell, u32) -> bool,
     ) -> bool {
         let Some((first, _)) = self.shared.window() else { return false };
-        let lines = lines.iter().map(|line| (line.room_type, u32::from(line.quantity)));
+        let stay = demand.stay();
         let from = stay.check_in.max(first);
         let count = stay.check_out.0.saturating_sub(from.0);
-        Demand::of(stay, lines).rooms().iter().all(|&(room_type, rooms)| {
+        demand.rooms().iter().all(|&(room_type, rooms)| {
             self.shared.cells.row(room_type.0).is_some_and(|row| {
                 // Relaxed: only the writer stores.
                 row.nights(from, count)
@@ -94,7 +93,8 @@ impl Writer {
 
     /// Whether a live hold's rooms are counted as held in its cells, and would fit there as sold.
     pub(crate) fn cells_hold(&self, terms: &Terms) -> bool {
-        self.cells_carry(terms.stay(), &terms.lines, |cell, rooms| {
+        let lines = terms.lines.iter().map(|line| (line.room_type, u32::from(line.quantity)));
+        self.cells_carry(&Demand::of(terms.stay(), lines), |cell, rooms| {
             cell.held() >= rooms && cell.sold() + rooms <= ROOMS_PER_CELL_MAX
         })
     }
@@ -118,7 +118,8 @@ impl Writer {
         stay: Stay,
         change: impl Fn(Cell, u32) -> Cell,
     ) {
-        for line in &terms.lines {
+        for (own, line) in terms.dated_lines() {
+            let stay = own.within(stay);
             let (block, room_type) = (terms.block(), line.room_type);
             let rooms = u32::from(line.quantity);
             self.give_back(Returned { block, room_type, stay, rooms }, |cell| change(cell, rooms));

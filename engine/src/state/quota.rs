@@ -34,8 +34,7 @@ impl Unpaid {
     }
 
     fn of_stay(terms: &Terms) -> Self {
-        let rooms = u64::from(terms.rooms());
-        Self { holds: 0, rooms, room_nights: rooms * u64::from(terms.nights()) }
+        Self { holds: 0, rooms: terms.rooms().into(), room_nights: terms.room_nights() }
     }
 }
 

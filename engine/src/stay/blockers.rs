@@ -42,8 +42,18 @@ pub fn check_lines(
         }
         let party = (line.adults, line.children.as_slice());
         let pricing = Pricing::of(&hotel.draft, &room_type.draft, rate_plan, party);
+        let of_others = blockers.len();
         pricing.find_blockers(shared, hold.stay, &mut blockers);
         find_rate_blockers(shared, rate_plan, &moment, &mut blockers);
+        if line.agreed_total.is_some() {
+            let is_of_price = |it: &mut Blocker| {
+                matches!(
+                    (it.reason, it.layer),
+                    (Reason::NoPrice | Reason::TooManyGuests, Layer::RatePlan(_))
+                )
+            };
+            blockers.extract_if(of_others.., is_of_price).for_each(drop);
+        }
     }
     if let Some(asked) = hold.promo.as_deref() {
         find_promo(shared, &moment, &asked.code, &mut blockers);
@@ -57,6 +67,7 @@ pub fn check_lines(
         }
         Some(id) => find_block_blockers(shared, (id, hotel.ix), &demand, &mut blockers)?,
     }
+    blockers.retain(|blocker| !(hold.overrides() && blocker.reason.is_restriction()));
     if blockers.is_empty() { Ok(()) } else { Err(Refusal::blocked(blockers)) }
 }
 

@@ -1,277 +1,189 @@
-//! Changes of bookings: the new terms, the new price, and what blocks a change.
+//! Changes of bookings. A request becomes an edit for each room, each edit lays out that room's
+//! nights, and these are checked, priced and charged. docs/guides/changes.md has the laws.
 //!
-//! It only reads: apply validates with it, and doors answer dry runs. **Invariant**: what the
-//! booking already has (the same rooms on the same nights) is neither checked nor priced again.
+//! It only reads: apply validates with it, and the server answers dry runs. **Invariant**: what a change
+//! does not name is neither checked nor priced again.
 
-mod portions;
-mod priced;
+mod blockers;
+mod edit;
+mod fees;
+mod layout;
+mod matching;
+mod party;
+mod prices;
 mod promotion;
+mod request;
 
-use std::collections::BTreeMap;
-use std::sync::Arc;
-use std::sync::atomic::Ordering;
-
-use self::portions::{Portion, portions};
-use self::priced::price;
-use super::blockers::list_cell_blockers;
-use super::dates::check_new_dates;
-use super::{Moment, Pricing, Stay, find_rate_blockers, time_of_sale};
+use self::layout::Layout;
+pub use self::request::{Move, RoomChange, StayRequest};
+use super::supplements::Tariff;
+use super::{Stay, time_of_sale};
+use crate::booking::cause::{Cause, Fee, Initiator};
+use crate::booking::rooms::Rooms;
 use crate::booking::{Booking, Status};
-use crate::catalogue::{Hotel, HotelStatus, RatePlan, RoomType};
+use crate::catalogue::Hotel;
 use crate::civil::{LogTimeMs, Night};
-use crate::codec::{Decode, Encode};
-use crate::command::{HoldLine, Principal};
-use crate::hold::{Line, Terms};
-use crate::ids::RoomTypeIx;
-use crate::inventory::Cell;
-use crate::limits::HOLD_LINES_MAX;
-use crate::refusal::{Blocker, Code, Layer, Reason, Refusal};
-use crate::state::{Shared, Writer};
+use crate::command::Principal;
+use crate::hold::Terms;
+use crate::ids::RatePlanIx;
+use crate::limits::{BOOKING_LINES_MAX, BOOKING_NIGHTS_MAX, BOOKING_TERMS_BYTES_MAX, MAX_STAY_MAX};
+use crate::money::Amount;
+use crate::quote::Taxes;
+use crate::refusal::{Code, Refusal};
+use crate::rules::Feature;
+use crate::state::Shared;
+use crate::zone::Zone;
+use crate::{codec, released};
 
-/// The requested change of a booking. A field that is `None` stays as it is.
-#[derive(Debug, Clone, PartialEq, Eq, Default, Encode, Decode)]
-pub struct StayRequest {
-    pub check_in: Option<Night>,
-    pub check_out: Option<Night>,
-    /// All lines, 1–16. Quotes made by a door are ignored.
-    pub lines: Option<Vec<HoldLine>>,
+/// A requested change, with all that decides it.
+#[derive(Debug, Clone, Copy)]
+pub struct Change<'a> {
+    pub shared: &'a Shared,
+    pub hotel: &'a Hotel,
+    /// The zone that the stay was made in.
+    pub zone: &'a Zone,
+    pub booking: &'a Booking,
+    pub wanted: &'a StayRequest,
+    pub cause: &'a Cause,
+    pub principal: Principal,
+    /// Log time.
+    pub now: LogTimeMs,
+    /// Whether it is in an entry of the first release.
+    pub is_legacy: bool,
 }
 
-impl StayRequest {
-    /// The stay of the booking after the change.
-    #[must_use]
-    pub fn stay(&self, terms: &Terms) -> Stay {
-        let check_in = self.check_in.unwrap_or(terms.check_in);
-        Stay { check_in, check_out: self.check_out.unwrap_or(terms.check_out) }
-    }
-
-    /// Of the stay before or after the change.
-    fn first_night(&self, terms: &Terms) -> Night {
-        self.stay(terms).check_in.min(terms.check_in)
-    }
-}
-
-/// The terms of the booking after the change; `now_ms` is log time.
-///
-/// Refusals in order: the booking's state, dates, not found, all blockers at once, more than 16
-/// lines (malformed), price out of range. The state allows a change only while the booking is
-/// confirmed or checked in. After the check-in day, or once the guest has arrived, only the
-/// check-out date can change. A booking from a block can change neither dates nor rooms.
-pub fn check_change(
-    shared: &Shared,
-    hotel: &Hotel,
-    booking: &Booking,
-    wanted: &StayRequest,
-    principal: Principal,
-    now_ms: LogTimeMs,
-) -> Result<Terms, Refusal> {
-    let terms = booking.terms.as_ref();
-    let sold_ms = time_of_sale(shared, hotel, principal, wanted.first_night(terms), now_ms);
-    let moment = Moment::new(wanted.stay(terms), hotel, sold_ms);
-    check(&Change { shared, hotel, terms, moment, is_legacy: false }, booking, wanted)
-}
-
-/// Like [`check_change`], at the time and by the rules of the entry that is being applied.
-pub(crate) fn check_change_in_log(
-    writer: &Writer,
-    hotel: &Hotel,
-    booking: &Booking,
-    wanted: &StayRequest,
-    principal: Principal,
-) -> Result<Terms, Refusal> {
-    let terms = booking.terms.as_ref();
-    let sold_ms =
-        time_of_sale(&writer.shared, hotel, principal, wanted.first_night(terms), writer.now_ms);
-    let moment = Moment::new(wanted.stay(terms), hotel, sold_ms);
-    let change =
-        Change { shared: &writer.shared, hotel, terms, moment, is_legacy: writer.is_legacy };
-    check(&change, booking, wanted)
-}
-
-fn check(change: &Change<'_>, booking: &Booking, wanted: &StayRequest) -> Result<Terms, Refusal> {
-    let Change { shared, hotel, terms, is_legacy, .. } = *change;
-    let moment = &change.moment;
-    let stay = moment.stay;
-    let portions = portions(&terms.lines, wanted.lines.as_deref(), is_legacy);
-    let arrived = match booking.status {
-        Status::Confirmed => moment.today() > terms.check_in,
-        Status::CheckedIn => true,
-        _ => return Err(Code::BookingState.into()),
-    };
-    let other_rooms = are_other_rooms(&portions, &terms.lines);
-    let moves = stay != terms.stay() || other_rooms;
-    if (arrived && (stay.check_in != terms.check_in || other_rooms))
-        || (terms.block().is_some() && moves)
-    {
-        return Err(Code::BookingState.into());
-    }
-    check_new_dates(shared, hotel, terms.stay(), moment)?;
-    change.check_blockers(&portions)?;
-    // Amounts in two currencies cannot be added. Normally a hotel keeps its currency while it has
-    // bookings.
-    if !is_legacy && terms.currency != hotel.draft.currency && change.takes_more(&portions) {
-        return Err(Code::BookingState.into());
-    }
-    let mut going = change.going();
-    let (mut lines, mut total) = price(change, &portions, going)?;
-    if going.discount.is_some() && !change.affords(&lines) {
-        going.discount = None;
-        (lines, total) = price(change, &portions, going)?;
-    }
-    if lines.len() > HOLD_LINES_MAX {
-        return Err(Code::Malformed.into());
-    }
-    let (check_in, check_out) = (stay.check_in, stay.check_out);
-    let promo = change.taken(going, &lines);
-    let mut changed = Terms { check_in, check_out, lines, total, ..terms.clone() };
-    changed.set_promo(promo);
-    Ok(changed)
-}
-
-/// A requested change: the booking's terms, the new stay, and the current time.
-struct Change<'a> {
-    shared: &'a Shared,
-    hotel: &'a Hotel,
-    terms: &'a Terms,
-    moment: Moment<'a>,
-    /// Whether the rules of legacy entries apply.
-    is_legacy: bool,
-}
-
-/// Whether the portions differ from the rooms that the booking has.
-fn are_other_rooms(portions: &[Portion<'_>], lines: &[Line]) -> bool {
-    let kept = portions.iter().filter(|portion| portion.kept.is_some());
-    let kept_rooms: u32 = kept.map(|portion| u32::from(portion.quantity)).sum();
-    let rooms: u32 = lines.iter().map(|line| u32::from(line.quantity)).sum();
-    kept_rooms != rooms || portions.iter().any(|portion| portion.kept.is_none())
+/// What a change makes of a booking.
+#[derive(Debug, Clone)]
+pub struct Changed {
+    pub terms: Terms,
+    /// The new [`Booking::fee_floor`].
+    pub fee_floor: Amount,
+    pub fee: Fee,
+    /// The numbers of the rooms in the order of the request's lines; empty without lines.
+    pub order: Vec<u16>,
+    /// Whether the hotel has moved a room for less than today's price.
+    pub is_free_upgrade: bool,
 }
 
 impl Change<'_> {
-    /// Whether the booking already has this night.
-    fn has(&self, night: Night) -> bool {
-        (self.terms.check_in..self.terms.check_out).contains(&night)
-    }
-
-    /// Whether the booking gets additional nights or rooms.
-    fn takes_more(&self, portions: &[Portion<'_>]) -> bool {
-        let (stay, terms) = (self.moment.stay, self.terms);
-        let is_longer = stay.check_in < terms.check_in || stay.check_out > terms.check_out;
-        is_longer || portions.iter().any(|portion| portion.kept.is_none())
-    }
-
-    fn check_blockers(&self, portions: &[Portion<'_>]) -> Result<(), Refusal> {
-        let stay = self.moment.stay;
-        let mut found = Vec::new();
-        if self.takes_more(portions) && self.hotel.status != HotelStatus::Live {
-            let (layer, night) = (Layer::Hotel, stay.check_in);
-            found.push(Blocker { reason: Reason::HotelNotLive, layer, night });
+    /// Refusals in order: malformed, the booking's state, no such room, then for each room its state and
+    /// dates, no such room type or plan, and fixed dates; no room is left, all blockers at once, price
+    /// out of range, too large.
+    pub fn check(&self) -> Result<Changed, Refusal> {
+        if !self.wanted.is_well_formed(self.shared.rules(), self.principal) {
+            return Err(Code::Malformed.into());
         }
-        for portion in portions {
-            self.check_portion(portion, &mut found)?;
-        }
-        for (room_type, extra) in self.extra_rooms(portions) {
-            let id = self.shared.room_types.get_full(room_type.0).map_or(0, |it| it.id.0);
-            if let Some(&night) = extra.keys().next().filter(|_| self.shared.is_withheld(id)) {
-                found.push(Blocker {
-                    reason: Reason::Closed,
-                    layer: Layer::RoomType(room_type),
-                    night,
-                });
-            }
-            let Some(row) = self.shared.cells.row(room_type.0) else { continue };
-            for (night, rooms) in extra {
-                let one = Stay { check_in: night, check_out: night.plus(1) };
-                // Acquire: pairs with the writer's Release, so that a night is seen whole.
-                let cell = row.slot(night).map(|slot| Cell(slot.load(Ordering::Acquire)));
-                list_cell_blockers(
-                    Layer::RoomType(room_type),
-                    one,
-                    cell.into_iter(),
-                    rooms,
-                    &mut found,
-                );
-            }
-        }
-        if found.is_empty() { Ok(()) } else { Err(Refusal::blocked(found)) }
-    }
-
-    fn check_portion(
-        &self,
-        portion: &Portion<'_>,
-        blockers: &mut Vec<Blocker>,
-    ) -> Result<(), Refusal> {
-        let (room_type, rate_plan) = self.product(portion)?;
-        let mut found = Vec::new();
-        let party = (portion.adults, portion.children);
-        let pricing = Pricing::of(&self.hotel.draft, &room_type.draft, &rate_plan, party);
-        pricing.find_blockers(self.shared, self.moment.stay, &mut found);
-        find_rate_blockers(self.shared, &rate_plan, &self.moment, &mut found);
-        if portion.kept.is_some() {
-            found.retain(|blocker| self.bars_kept_rooms(*blocker));
-        }
-        blockers.extend(found);
-        Ok(())
-    }
-
-    /// Whether a blocker applies to rooms that the booking already has. Closures, missing prices
-    /// and cut-offs apply on new nights only. Rules about arrival or departure apply if that date
-    /// changes, and rules about the length if the stay changes. That the room takes the party was
-    /// checked when it was sold.
-    fn bars_kept_rooms(&self, blocker: Blocker) -> bool {
-        let (stay, before) = (self.moment.stay, self.terms.stay());
-        match blocker.reason {
-            Reason::ClosedToArrival | Reason::MinAdvance(_) | Reason::MaxAdvance(_) => {
-                stay.check_in != before.check_in
-            }
-            Reason::ClosedToDeparture => stay.check_out != before.check_out,
-            Reason::MinStayArrival(_)
-            | Reason::MaxStayArrival(_)
-            | Reason::MinStayThrough(_)
-            | Reason::MaxStayThrough(_) => stay != before,
-            Reason::TooManyGuests
-                if !self.is_legacy && matches!(blocker.layer, Layer::RoomType(_)) =>
-            {
-                false
-            }
-            _ => !self.has(blocker.night),
+        if self.shared.has(Feature::Rooms) {
+            self.check_rooms()
+        } else {
+            released::change::check(self)
         }
     }
 
-    /// The room type and rate plan of a portion, if they belong to this hotel.
-    fn product(&self, portion: &Portion<'_>) -> Result<(Arc<RoomType>, Arc<RatePlan>), Refusal> {
-        let room_type = self.shared.room_types.get_full(portion.room_type.0);
-        let rate_plan = self.shared.rate_plans.get_full(portion.rate_plan.0);
-        match (room_type, rate_plan) {
-            (Some(room_type), Some(rate_plan))
-                if room_type.hotel == self.hotel.ix
-                    && rate_plan.room_type == room_type.ix
-                    && !(room_type.removed || rate_plan.removed) =>
-            {
-                Ok((room_type, rate_plan))
+    fn check_rooms(&self) -> Result<Changed, Refusal> {
+        if self.booking.ended_ms().is_some() {
+            return Err(Code::BookingState.into());
+        }
+        let before = self.rooms_before();
+        let edits = self.edits(&before)?;
+        let layouts = edits.rooms.into_iter().map(|(rooms, edit)| self.lay_out(rooms, &edit));
+        let layouts = layouts.collect::<Result<Vec<_>, _>>()?;
+        self.check_whole(&layouts)?;
+        self.check_blockers(&layouts)?;
+        let mut priced = self.priced(&layouts, true)?;
+        if !self.promo_affords(&priced) {
+            priced = self.priced(&layouts, false)?;
+        }
+        let fee = self.charge(&mut priced);
+        let (terms, fee_floor) = if priced.iter().all(|it| it.after == it.before) {
+            (Terms::clone(&self.booking.terms), self.booking.fee_floor)
+        } else {
+            (self.terms_of(&priced)?, sum(priced.iter().map(|it| it.after.fee_floor)))
+        };
+        let is_free_upgrade = priced.iter().any(|it| it.is_free_upgrade);
+        Ok(Changed { terms, fee_floor, fee, order: edits.order, is_free_upgrade })
+    }
+
+    /// The booking's rooms, with what its lines leave to the booking, the hotel or the plan.
+    fn rooms_before(&self) -> Vec<Rooms> {
+        let terms = &self.booking.terms;
+        let mut all = terms.numbered_rooms().into_owned();
+        if terms.stored_rooms().is_some() {
+            return all;
+        }
+        let (province, profile) = terms.taxed_by(self.hotel);
+        let taxes = self.shared.taxes_by(terms.tax_version, province, profile, terms.check_in);
+        for (rooms, line) in all.iter_mut().zip(&terms.lines) {
+            rooms.conditions.deadlines = line.deadlines(terms.check_in, self.zone);
+            for night in rooms.nights.iter_mut() {
+                night.taxes.get_or_insert(taxes);
             }
-            _ => Err(Code::NotFound.into()),
+            if let (None, Ok(tariff)) = (line.meals, self.tariff(line.rate_plan)) {
+                rooms.conditions.meals = Some(tariff.plan.draft.meal_plan);
+                self.estimate_supplements(rooms, &tariff);
+            }
+        }
+        self.divide_fee_floor(&mut all);
+        all
+    }
+
+    /// The rules about all rooms together.
+    fn check_whole(&self, layouts: &[Layout]) -> Result<(), Code> {
+        let terms = &self.booking.terms;
+        let stays = layouts.iter().filter(|it| !it.after.is_given_up).map(|it| it.after.stay());
+        let stay = stays.reduce(Stay::spanning).ok_or(Code::BookingState)?;
+        let moves_arrival =
+            self.booking.status == Status::CheckedIn && stay.check_in != terms.check_in;
+        // Amounts in two currencies cannot be added.
+        let mixes_currencies =
+            terms.currency != self.hotel.draft.currency && layouts.iter().any(Layout::takes_more);
+        if moves_arrival || mixes_currencies {
+            Err(Code::BookingState)
+        } else if stay.nights() > MAX_STAY_MAX {
+            Err(Code::StayTooLong)
+        } else if layouts.iter().map(|it| it.after.nights.len()).sum::<usize>() > BOOKING_NIGHTS_MAX
+        {
+            Err(Code::BookingTooLarge)
+        } else {
+            Ok(())
         }
     }
 
-    /// The additional rooms that the booking needs, by room type and night.
-    fn extra_rooms(&self, portions: &[Portion<'_>]) -> BTreeMap<RoomTypeIx, BTreeMap<Night, u32>> {
-        let stay = self.moment.stay;
-        let mut extra: BTreeMap<RoomTypeIx, BTreeMap<Night, u32>> = BTreeMap::new();
-        for portion in portions {
-            let nights = extra.entry(portion.room_type).or_default();
-            for night in stay.check_in.until(stay.check_out) {
-                *nights.entry(night).or_default() += u32::from(portion.quantity);
-            }
-        }
-        for line in &self.terms.lines {
-            let Some(nights) = extra.get_mut(&line.room_type) else { continue };
-            for (_, rooms) in nights.iter_mut().filter(|(night, _)| self.has(**night)) {
-                *rooms = rooms.saturating_sub(u32::from(line.quantity));
-            }
-        }
-        for nights in extra.values_mut() {
-            nights.retain(|_, rooms| *rooms > 0);
-        }
-        extra
+    fn terms_of(&self, layouts: &[Layout]) -> Result<Terms, Code> {
+        let mut rooms: Vec<_> = layouts.iter().map(|it| it.after.clone()).collect();
+        rooms.dedup_by(|next, kept| kept.absorb(next));
+        let mut terms = self.booking.terms.with_rooms(rooms).ok_or(Code::PriceOutOfRange)?;
+        terms.set_promo(self.promo_taken(layouts));
+        let fits = terms.lines.len() <= BOOKING_LINES_MAX
+            && codec::encode(&terms).len() <= BOOKING_TERMS_BYTES_MAX;
+        if fits { Ok(terms) } else { Err(Code::BookingTooLarge) }
     }
+
+    /// The time by which dates and restrictions are judged.
+    pub(crate) fn sold_ms(&self) -> LogTimeMs {
+        let first = self.wanted.first_night(&self.booking.terms);
+        time_of_sale(self.shared, self.hotel, self.principal, first, self.now)
+    }
+
+    /// The first night that is not over.
+    fn today(&self) -> Night {
+        self.hotel.zone.night_at(self.sold_ms())
+    }
+
+    fn is_guests_wish(&self) -> bool {
+        self.cause.initiator == Initiator::Guest
+    }
+
+    fn tariff(&self, plan: RatePlanIx) -> Result<Tariff<'_>, Code> {
+        Tariff::of(self.shared, self.hotel, plan).ok_or(Code::NotFound)
+    }
+
+    /// The hotel's charges of today, by the version of the tax table that the booking was made under.
+    fn taxes_today(&self, rooms: &Rooms) -> Taxes {
+        self.shared.taxes_at(self.booking.terms.tax_version, self.hotel, rooms.check_in)
+    }
+}
+
+fn sum(amounts: impl Iterator<Item = Amount>) -> Amount {
+    amounts.fold(Amount::ZERO, Amount::saturating_add)
 }

@@ -1,6 +1,6 @@
 //! Rules for dates: which stays a hotel accepts, whatever is available.
 
-use super::{Moment, Stay};
+use super::Stay;
 use crate::catalogue::Hotel;
 use crate::civil::{LogTimeMs, Night};
 use crate::limits::MAX_STAY_MAX;
@@ -15,8 +15,18 @@ pub fn check_dates(
     stay: Stay,
     now: LogTimeMs,
 ) -> Result<(), Refusal> {
-    let today = hotel.zone.night_at(now);
-    DateRules { nights_max: hotel.draft.max_stay, today: Some(today) }.check(shared, stay, None)
+    check_dates_of_sale(shared, hotel, stay, now, false)
+}
+
+/// The same for a caller who may override the hotel's longest stay.
+pub fn check_dates_of_sale(
+    shared: &Shared,
+    hotel: &Hotel,
+    stay: Stay,
+    now: LogTimeMs,
+    overrides: bool,
+) -> Result<(), Refusal> {
+    DateRules::of(hotel, hotel.zone.night_at(now), overrides).check(shared, stay, None)
 }
 
 /// Checks only what is the same at every hotel, without its longest stay and its today.
@@ -24,25 +34,22 @@ pub fn check_dates_anywhere(shared: &Shared, stay: Stay) -> Result<(), Refusal> 
     DateRules { nights_max: MAX_STAY_MAX, today: None }.check(shared, stay, None)
 }
 
-/// Checks the new dates of a booking. What stays the same is not checked again.
-pub(super) fn check_new_dates(
-    shared: &Shared,
-    hotel: &Hotel,
-    before: Stay,
-    moment: &Moment<'_>,
-) -> Result<(), Refusal> {
-    let rules = DateRules { nights_max: hotel.draft.max_stay, today: Some(moment.today()) };
-    rules.check(shared, moment.stay, Some(before))
-}
-
-struct DateRules {
+pub(crate) struct DateRules {
     nights_max: u16,
     /// `None` if the check is not for one hotel.
     today: Option<Night>,
 }
 
 impl DateRules {
-    fn check(&self, shared: &Shared, stay: Stay, before: Option<Stay>) -> Result<(), Refusal> {
+    pub const fn of(hotel: &Hotel, today: Night, overrides: bool) -> Self {
+        Self {
+            nights_max: if overrides { MAX_STAY_MAX } else { hotel.draft.max_stay },
+            today: Some(today),
+        }
+    }
+
+    /// What stays as it was `before` is not checked again.
+    pub fn check(&self, shared: &Shared, stay: Stay, before: Option<Stay>) -> Result<(), Refusal> {
         let Some((_, end)) = shared.window() else { return Err(Code::NotConfigured.into()) };
         let nights = stay.nights();
         if nights == 0 {

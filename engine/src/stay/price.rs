@@ -10,11 +10,12 @@ use crate::command::HoldLine;
 use crate::few::{Few, Rare};
 use crate::hold::{Line, Lines};
 use crate::ids::RatePlanIx;
-use crate::money::Amount;
+use crate::money::{Amount, split};
 use crate::prefetch::prefetch_lines;
 use crate::quote::{self, Discount, Nights, RoomQuote, Version};
 use crate::rates::RateWord;
 use crate::refusal::{Code, Refusal};
+use crate::rules::Feature;
 use crate::state::Shared;
 
 /// A request for the price of one room.
@@ -59,8 +60,13 @@ pub fn price_line(
         return Err(Code::NotFound.into());
     };
     let standing = standing_version(shared, line.rate_plan);
-    let quote = match asked.quoted {
-        Some((version, quote)) if *version == standing && quote.is_whole(asked.stay.nights()) => {
+    let quote = match (line.agreed_total, asked.quoted) {
+        (Some(total), _) => {
+            agreed_quote(shared, hotel, asked.stay, total).ok_or(Code::PriceOutOfRange)?
+        }
+        (_, Some((version, quote)))
+            if *version == standing && quote.is_whole(asked.stay.nights()) =>
+        {
             quote.clone()
         }
         _ => quote_room(shared, hotel, rate_plan, asked).ok_or(Code::RateMissing)?.1,
@@ -77,8 +83,23 @@ pub fn price_line(
         policy: Arc::clone(policy),
         deposit: rate_plan.draft.deposit,
         deadlines: policy.deadlines(asked.stay.check_in, &hotel.zone),
+        delay: 0,
+        meals: shared.has(Feature::Rooms).then_some(rate_plan.draft.meal_plan),
+        date_changes: rate_plan.draft.date_changes,
+        is_agreed: line.agreed_total.is_some(),
     };
     Ok((priced, amount))
+}
+
+/// An agreed total includes service charge and taxes, and is divided evenly among the nights.
+fn agreed_quote(shared: &Shared, hotel: &Hotel, stay: Stay, total: Amount) -> Option<RoomQuote> {
+    let prices = split(total, &vec![Amount::ZERO; stay.nights().into()])?.into();
+    quote::room(
+        Nights { prices, ..Nights::default() },
+        true,
+        shared.taxes_of(hotel, stay.check_in),
+        None,
+    )
 }
 
 /// Ages in sorted order, because a party is a multiset.

@@ -268,7 +268,8 @@ impl fmt::Display for Shown<'_> {
 
 fn rooms_of(terms: &Terms) -> Vec<(RoomTypeIx, Night, Night, u32)> {
     let part = |line: &crate::hold::Line| {
-        (line.room_type, terms.check_in, terms.check_out, u32::from(line.quantity))
+        let stay = line.stay(terms.check_in);
+        (line.room_type, stay.check_in, stay.check_out, u32::from(line.quantity))
     };
     terms.lines.iter().map(part).collect()
 }
@@ -301,7 +302,11 @@ fn claim_of_booking(booking: &Booking, first: Night) -> Option<Claim> {
     }
     let mut rooms = rooms_of(terms);
     for part in &mut rooms {
-        part.2 = until;
+        part.2 = part.2.min(until);
+    }
+    rooms.retain(|part| part.1 < part.2);
+    if rooms.iter().all(|part| part.2 <= first) {
+        return None;
     }
     Some(Claim { kind: Kind::Sold, rooms, hold: None, block: terms.block() })
 }

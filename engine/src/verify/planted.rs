@@ -115,6 +115,8 @@ fn a_pickup_that_is_miscounted_and_a_block_that_is_lost_are_found() {
             adults: 1,
             children: Vec::new(),
             quote: None,
+            agreed_total: None,
+            stay: None,
         };
         house.run(Verb::Hold(Hold {
             id: HoldId(801),

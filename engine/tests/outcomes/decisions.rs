@@ -223,6 +223,7 @@ fn a_booking_cannot_begin_with_a_decision_or_a_correction() {
         initiator: Initiator::Hotel,
         waived: Amount(1),
         reason: Reason::None,
+        ..Decision::default()
     };
     let decided = Ledger { decision: Some(Box::new(decision)), ..empty.clone() };
     let corrected = Ledger { steps: vec![done(Kind::Reversal, 1)], ..empty.clone() };

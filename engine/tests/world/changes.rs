@@ -12,7 +12,12 @@ use super::{GUEST, World, night};
 
 /// Other dates, as days after today; the rooms stay.
 pub fn to(from: u16, until: u16) -> StayRequest {
-    StayRequest { check_in: Some(night(from)), check_out: Some(night(until)), lines: None }
+    StayRequest {
+        check_in: Some(night(from)),
+        check_out: Some(night(until)),
+        lines: None,
+        ..StayRequest::default()
+    }
 }
 
 /// Other rooms; the dates stay.

@@ -62,6 +62,7 @@ pub fn rate_plan() -> RatePlanDraft {
         price_max: None,
         occupancy: Occupancies::default(),
         derived_from: None,
+        date_changes: holdfast_engine::catalogue::DateChanges::Always,
     }
 }
 

@@ -348,7 +348,11 @@ impl Traffic {
             other => other,
         };
         let sale = (principal.is_staff() && promo.is_none()).then(|| {
-            Box::new(Sale { channel: Some("phone".to_owned()), complimentary: dice.one_in(2) })
+            Box::new(Sale {
+                channel: Some("phone".to_owned()),
+                complimentary: dice.one_in(2),
+                overrides: false,
+            })
         });
         Verb::Hold(Hold {
             id,
@@ -407,6 +411,8 @@ impl Traffic {
             adults: if dice.one_in(40) { dice.of(&[0, 3]) } else { dice.of(&[1, 2]) },
             children,
             quote: None,
+            agreed_total: None,
+            stay: None,
         };
         line.quote = match with {
             None => self.quote(dice, reader, (hotel, stay), &line),

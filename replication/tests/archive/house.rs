@@ -93,6 +93,7 @@ fn rate_plan() -> RatePlanDraft {
         price_max: None,
         occupancy: Occupancies::default(),
         derived_from: None,
+        date_changes: holdfast_engine::catalogue::DateChanges::Always,
     }
 }
 
@@ -143,6 +144,8 @@ pub fn hold(number: u128, days_ahead: u16) -> Hold {
         adults: 2,
         children: Vec::new(),
         quote: None,
+        agreed_total: None,
+        stay: None,
     };
     Hold {
         id: HoldId(number),

@@ -1,67 +1,99 @@
-//! What happens to a booking's promotion when the booking changes.
+//! What a change does to a booking's promotion.
 //!
-//! Nights that the booking keeps also keep their discount. New nights and rooms get the promotion
-//! if it is valid for the changed stay, judged by the time at which the hold was made. If the stay
-//! gets shorter than the promotion's minimum, it loses the whole discount. A complimentary
-//! stay remains free.
+//! Kept nights keep their discount. New ones get the promotion if it is valid for their room's stay, by
+//! the day on which the hold was made. A complimentary stay remains free.
 
-use super::Change;
-use crate::hold::{Line, Sale};
-use crate::money::Amount;
-use crate::promo::{self, Promo, Taken};
+use super::layout::{Layout, Source};
+use super::{Change, sum};
+use crate::booking::account::beyond;
+use crate::booking::rooms::{Rooms, reprice};
+use crate::hold::Sale;
+use crate::money::{Amount, split};
+use crate::promo::{Promo, Taken};
 use crate::quote::Discount;
-
-/// How the promotion applies after the change.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
-pub(super) struct Going {
-    /// Nights that the booking keeps lose their discount.
-    pub lost: bool,
-    /// The discount of new nights and rooms.
-    pub discount: Option<Discount>,
-}
+use crate::stay::time_of_sale;
 
 impl Change<'_> {
     fn promo(&self) -> Option<Promo> {
-        let taken = self.terms.promo()?;
-        self.shared.promos.get(&taken.promo)
+        self.shared.promos.get(&self.booking.terms.promo()?.promo)
     }
 
-    /// How the booking's promotion applies after the change, without regard to the money it has
-    /// left.
-    pub(super) fn going(&self) -> Going {
-        let Some(taken) = self.terms.promo() else {
-            let discount = self.terms.is_complimentary().then_some(Sale::DISCOUNT);
-            return Going { lost: false, discount };
-        };
-        let stay = self.moment.stay;
-        if stay.nights() < taken.min_nights && stay.nights() < self.terms.nights() {
-            return Going { lost: true, discount: None };
+    pub(super) fn has_fixed_discount(&self) -> bool {
+        self.promo().is_some_and(|promo| matches!(promo.draft.discount, Discount::Fixed(_)))
+    }
+
+    /// The discount of what these rooms take, without regard to the money that the promotion has left.
+    pub(super) fn discount_for(&self, rooms: &Rooms) -> Option<Discount> {
+        let terms = &self.booking.terms;
+        if terms.is_complimentary() {
+            return Some(Sale::DISCOUNT);
         }
-        let promo = self.promo().filter(|promo| {
-            let booked_on = self.hotel.zone.night_at(self.terms.created_ms);
-            let mut blockers = Vec::new();
-            promo.find_blockers(self.hotel, stay, booked_on, &mut blockers);
-            !promo.removed && blockers.is_empty()
-        });
-        Going { lost: false, discount: promo.map(|promo| promo.draft.discount) }
+        let promo = self.promo().filter(|promo| !promo.removed)?;
+        let sold_ms = time_of_sale(
+            self.shared,
+            self.hotel,
+            terms.principal,
+            terms.check_in,
+            terms.created_ms,
+        );
+        let mut blockers = Vec::new();
+        promo.find_blockers(
+            self.hotel,
+            rooms.stay(),
+            self.hotel.zone.night_at(sold_ms),
+            &mut blockers,
+        );
+        blockers.is_empty().then_some(promo.draft.discount)
     }
 
-    /// Whether the promotion has enough money for the discounts of these lines.
-    pub(super) fn affords(&self, lines: &[Line]) -> bool {
-        let (Some(taken), Some(promo)) = (self.terms.promo(), self.promo()) else {
+    /// A guest who shortens a stay below the promotion's minimum loses the discount of the open nights,
+    /// as far as the room then costs no more than before. `None` on overflow.
+    pub(super) fn withdraw_discount(&self, layout: &mut Layout) -> Option<()> {
+        let least = self.booking.terms.promo().map_or(0, |taken| usize::from(taken.min_nights));
+        if !self.is_guests_wish()
+            || layout.after.nights.len() >= least.min(layout.before.nights.len())
+        {
+            return Some(());
+        }
+        let mut full = layout.clone();
+        let kept = full.nights(Source::is_carried).into_iter().map(|(_, night)| night);
+        let mut discounted: Vec<_> = kept.filter(|night| night.discount > Amount::ZERO).collect();
+        discounted.iter_mut().for_each(|night| night.discount = Amount::ZERO);
+        reprice(&mut discounted)?;
+        let most = layout.before.room_total().max(layout.after.room_total());
+        if full.after.room_total() <= most {
+            *layout = full;
+            return Some(());
+        }
+        let both = full.after.nights.iter().zip(layout.after.nights.iter());
+        let rises: Vec<_> =
+            both.map(|(full, own)| beyond(full.parts.total, own.parts.total)).collect();
+        let allowed = split(beyond(most, layout.after.room_total()), &rises)?;
+        let mut nights =
+            layout.after.nights.iter_mut().zip(allowed).filter(|it| it.1 > Amount::ZERO);
+        nights.try_for_each(|(night, rise)| night.set_total(night.parts.total.checked_add(rise)?))
+    }
+
+    /// Whether the promotion has enough money for these discounts.
+    pub(super) fn promo_affords(&self, layouts: &[Layout]) -> bool {
+        let Some((taken, promo)) = self.booking.terms.promo().zip(self.promo()) else {
             return true;
         };
-        let more = promo::off(lines).and_then(|off| off.checked_sub(taken.off));
-        more.is_some_and(|more| more <= Amount::ZERO || promo.has_money_for(more))
+        let more = beyond(discounts(layouts), taken.off);
+        more == Amount::ZERO || promo.has_money_for(more)
     }
 
-    /// What the changed booking has of the promotion; `None` if nothing, or if the promotion was
-    /// forgotten.
-    pub(super) fn taken(&self, going: Going, lines: &[Line]) -> Option<Box<Taken>> {
-        let taken = self.terms.promo().filter(|_| !going.lost)?;
-        self.promo()?;
-        let off = promo::off(lines)?;
-        (off > Amount::ZERO || going.discount.is_some())
-            .then(|| Box::new(Taken { off, ..taken.clone() }))
+    /// What the changed booking has of the promotion; `None` if nothing, or if that was forgotten.
+    pub(super) fn promo_taken(&self, layouts: &[Layout]) -> Option<Box<Taken>> {
+        let taken = self.booking.terms.promo().filter(|_| self.promo().is_some())?;
+        let off = discounts(layouts);
+        (off > Amount::ZERO).then(|| Box::new(Taken { off, ..taken.clone() }))
     }
+}
+
+fn discounts(layouts: &[Layout]) -> Amount {
+    let rooms = layouts.iter().map(|it| &it.after).filter(|rooms| !rooms.is_given_up);
+    sum(rooms.map(|it| {
+        sum(it.nights.iter().map(|night| night.discount)).saturating_mul(it.count().into())
+    }))
 }

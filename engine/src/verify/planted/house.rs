@@ -156,6 +156,8 @@ impl House {
             adults: 2,
             children: Vec::new(),
             quote: None,
+            agreed_total: None,
+            stay: None,
         };
         Hold {
             id: HoldId(id),

@@ -23,6 +23,8 @@ fn join(house: &mut House, id: WaitId, hold: HoldId) {
         adults: 2,
         children: Vec::new(),
         quote: None,
+        agreed_total: None,
+        stay: None,
     };
     let wish = Hold {
         id: hold,

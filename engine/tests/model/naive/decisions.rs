@@ -54,6 +54,7 @@ impl Model {
             initiator: cause.initiator,
             waived: Amount(of_policy - fee),
             reason: cause.reason.clone(),
+            ..Decision::default()
         });
         Ok(fee)
     }

@@ -36,6 +36,8 @@ pub(super) fn wish_of(line: &Line) -> HoldLine {
         adults: line.party.0,
         children: line.party.1.clone(),
         quote: None,
+        agreed_total: None,
+        stay: None,
     }
 }
 

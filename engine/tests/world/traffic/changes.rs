@@ -84,6 +84,8 @@ impl Traffic {
             // The order of ages does not matter.
             children: line.children.iter().rev().copied().collect(),
             quote: None,
+            agreed_total: None,
+            stay: None,
         });
         let mut lines: Vec<_> = own.collect();
         match dice.below(8) {

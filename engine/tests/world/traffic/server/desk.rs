@@ -68,6 +68,7 @@ impl ServerTraffic {
             check_in: None,
             check_out: Some(terms.check_out.plus(dice.u16(2))),
             lines: Some(vec![hold_line(product, line.quantity + dice.of(&[0, 1, 4, 8, 10]))]),
+            ..StayRequest::default()
         };
         let modify =
             Verb::Modify(Modify { principal: found.principal, ..change(found.id, wanted) });

@@ -1,9 +1,9 @@
 //! The encoding of a quote. It leaves out `runs`: only the terms of a changed booking have them,
 //! and encode them separately.
 
-use super::{Breakdown, RoomQuote};
 use crate::codec::by_hand::{DecodeError, Decoder, EncodeError, Encoder, impl_borrow_decode};
 use crate::codec::{Decode, Encode};
+use crate::quote::{Breakdown, RoomQuote};
 
 impl Encode for RoomQuote {
     fn encode<E: Encoder>(&self, encoder: &mut E) -> Result<(), EncodeError> {

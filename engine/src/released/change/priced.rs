@@ -8,7 +8,7 @@ use std::sync::Arc;
 use super::Change;
 use super::portions::Portion;
 use super::promotion::Going;
-use crate::catalogue::RatePlan;
+use crate::catalogue::{DateChanges, RatePlan};
 use crate::civil::Night;
 use crate::hold::{Line, Lines};
 use crate::money::{Amount, split};
@@ -74,6 +74,10 @@ fn price_portion(
         policy,
         deposit,
         deadlines,
+        delay: 0,
+        meals: None,
+        date_changes: DateChanges::Always,
+        is_agreed: false,
     };
     Ok(if change.is_legacy { line.into_legacy(portion.children) } else { line })
 }

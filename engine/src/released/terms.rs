@@ -4,11 +4,16 @@
 //! second bit set, which was unused before, and the new fields follow the earlier ones: `basis`,
 //! then for each line its `deadlines` and its quote's `runs`. Other terms are read and written as
 //! ever. The third bit says that a sale follows the promotion.
+//!
+//! The tagged fields of a line stand before its deposit, and those of the links before the client's
+//! reference.
 
-use super::{Line, Links, Terms};
+use crate::catalogue::{DateChanges, Deposit};
 use crate::codec::by_hand::{DecodeError, Decoder, EncodeError, Encoder, impl_borrow_decode};
+use crate::codec::tagged::Tagged;
 use crate::codec::{Decode, Encode};
 use crate::few::Few;
+use crate::hold::{Line, Links, Terms};
 
 /// Bits of the tag: a promotion follows; the new fields follow at the end; a sale follows.
 const PROMO: u8 = 1;
@@ -20,15 +25,17 @@ impl Encode for Line {
         let Self { room_type, rate_plan, quantity, adults, children, .. } = self;
         let Self { quote, policy, deposit, deadlines: _, .. } = self;
         (room_type, rate_plan, quantity, adults, children).encode(encoder)?;
-        (quote, policy, deposit).encode(encoder)
+        (quote, policy).encode(encoder)?;
+        self.encode_tagged(encoder)?;
+        deposit.encode(encoder)
     }
 }
 
 impl<C> Decode<C> for Line {
     fn decode<D: Decoder<Context = C>>(decoder: &mut D) -> Result<Self, DecodeError> {
         let (room_type, rate_plan, quantity, adults, children) = Decode::decode(decoder)?;
-        let (quote, policy, deposit) = Decode::decode(decoder)?;
-        Ok(Self {
+        let (quote, policy) = Decode::decode(decoder)?;
+        let mut line = Self {
             room_type,
             rate_plan,
             quantity,
@@ -36,9 +43,16 @@ impl<C> Decode<C> for Line {
             children,
             quote,
             policy,
-            deposit,
+            deposit: Deposit::Whole,
             deadlines: Few::default(),
-        })
+            delay: 0,
+            meals: None,
+            date_changes: DateChanges::Always,
+            is_agreed: false,
+        };
+        line.decode_tagged(decoder)?;
+        line.deposit = Decode::decode(decoder)?;
+        Ok(line)
     }
 }
 
@@ -59,7 +73,9 @@ impl Encode for Terms {
         let Self { id, hotel, principal, check_in, check_out, lines, total, currency, .. } = self;
         let Self { tax_version, links: _, created_ms, basis, .. } = self;
         (id, hotel, principal, check_in, check_out, &**lines, total, currency).encode(encoder)?;
-        (tax_version, self.client_reference(), self.block(), self.waitlist()).encode(encoder)?;
+        tax_version.encode(encoder)?;
+        self.links.iter().try_for_each(|links| links.encode_tagged(encoder))?;
+        (self.client_reference(), self.block(), self.waitlist()).encode(encoder)?;
         let (promo, sale) = (self.promo(), self.sale());
         let is_later = self.is_later_form();
         let tag = u8::from(promo.is_some()) * PROMO
@@ -87,7 +103,10 @@ impl<C> Decode<C> for Terms {
     fn decode<D: Decoder<Context = C>>(decoder: &mut D) -> Result<Self, DecodeError> {
         let (id, hotel, principal, check_in, check_out, lines, total, currency) =
             Decode::decode(decoder)?;
-        let (tax_version, client_reference, block, waitlist) = Decode::decode(decoder)?;
+        let tax_version = Decode::decode(decoder)?;
+        let mut links = Links::default();
+        links.decode_tagged(decoder)?;
+        let (client_reference, block, waitlist) = Decode::decode(decoder)?;
         let tag = u8::decode(decoder)?;
         if tag & !(PROMO | LATER | SALE) != 0 {
             return Err(DecodeError::Other("terms in a form unknown to this build"));
@@ -105,7 +124,7 @@ impl<C> Decode<C> for Terms {
             total,
             currency,
             tax_version,
-            links: Links { client_reference, block, waitlist, promo, sale }.boxed(),
+            links: Links { client_reference, block, waitlist, promo, sale, ..links }.boxed(),
             created_ms,
             basis: None,
         };

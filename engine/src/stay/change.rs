@@ -61,7 +61,7 @@ pub struct Changed {
     pub fee: Fee,
     /// The numbers of the rooms in the order of the request's lines; empty without lines.
     pub order: Vec<u16>,
-    /// Whether the hotel has moved a room for less than today's price.
+    /// Whether a room has moved for less than today's price.
     pub is_free_upgrade: bool,
 }
 

@@ -2,6 +2,7 @@
 
 use holdfast_engine::Night;
 use holdfast_engine::codec::{Appended, Encode};
+use holdfast_engine::limits::BOOKING_LINES_MAX;
 use serde::{Deserialize, Serialize};
 use utoipa::{IntoParams, ToSchema};
 
@@ -17,6 +18,7 @@ use crate::cause::draft::CauseDraft;
 use crate::hold::draft::{LineDraft, meaning_of};
 use crate::money::Expected;
 use crate::problem::Problem;
+use crate::room::RoomDraft;
 
 /// The changes of a booking.
 #[derive(Debug, Clone, Default, Serialize, Deserialize, ToSchema)]
@@ -26,9 +28,9 @@ pub struct ChangeBody {
     pub check_in: Option<String>,
     #[schema(example = "2027-04-16", format = Date)]
     pub check_out: Option<String>,
-    /// The new list of all lines, 1 to 16. Rooms with the same type, plan and party as before are
-    /// kept, and kept nights keep their price.
-    #[schema(min_items = 1, max_items = 16)]
+    /// The new list of all lines. They are matched to the booking's rooms so that as much as possible
+    /// stays as it was sold. Of equal rooms, the last one goes.
+    #[schema(min_items = 1, max_items = 64)]
     pub lines: Option<Vec<LineBody>>,
     pub guest: Option<GuestBody>,
     #[schema(max_length = 1_000)]
@@ -50,7 +52,8 @@ pub struct ChangeBody {
     #[schema(value_type = Option<MoneyBody>)]
     pub expected_total: Option<Money>,
     /// For hotels and admins. The default is `guest` if you made the booking, and otherwise your
-    /// side. Only at the guest's wish are nights retained that are no longer free to cancel.
+    /// side. Only at the guest's wish are nights retained that are no longer free to cancel. A move
+    /// that names `hotel` or `marketplace` keeps its conditions, and costs the lower of the two prices.
     pub initiated_by: Option<Initiator>,
     /// For hotels and admins: a lower `balance.retained` than the policy's; 0 waives it.
     pub fee: Option<Sum>,
@@ -60,6 +63,9 @@ pub struct ChangeBody {
     /// leave personal data out.
     #[schema(max_length = 500)]
     pub reason: Option<String>,
+    /// For hotels and admins: passes closures and rules about the stay, but never the count of rooms.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub override_restrictions: bool,
 }
 
 /// Options of a change.
@@ -74,38 +80,41 @@ pub struct ChangeParams {
 
 impl ChangeBody {
     pub fn check(&self) -> Result<ChangeDraft, Problem> {
-        let mut check = Check::new();
+        Check::one(|check| self.draft(check))
+    }
+
+    pub(crate) fn draft(&self, check: &mut Check) -> ChangeDraft {
         let night = |pointer, text: &Option<String>, check: &mut Check| {
             text.as_ref().map(|text| check_night(pointer, text, check))
         };
-        let draft = ChangeDraft {
-            check_in: night("/check_in", &self.check_in, &mut check),
-            check_out: night("/check_out", &self.check_out, &mut check),
-            lines: self.lines.as_ref().map(|lines| check_lines(lines, &mut check)),
-            guest: self.guest.as_ref().map(|guest| guest.check(&mut check)),
-            requests: self.requests.as_ref().map(|text| check_requests(text, &mut check)),
+        ChangeDraft {
+            room: None,
+            overrides: self.override_restrictions,
+            check_in: night("/check_in", &self.check_in, check),
+            check_out: night("/check_out", &self.check_out, check),
+            lines: self.lines.as_ref().map(|lines| check_lines(lines, BOOKING_LINES_MAX, check)),
+            guest: self.guest.as_ref().map(|guest| guest.check(check)),
+            requests: self.requests.as_ref().map(|text| check_requests(text, check)),
             extras: Extras::check(
                 self.booker_name.as_deref(),
                 self.room_guests.as_deref(),
                 self.arrival_time.as_deref(),
-                &mut check,
+                check,
             ),
-            expected_total: check_expected(self.expected_total.as_ref(), &mut check),
+            expected_total: check_expected(self.expected_total.as_ref(), check),
             cause: CauseDraft {
                 initiator: self.initiated_by.map(Into::into),
-                fee: self.fee.as_ref().map(|fee| fee.check("/fee", &mut check)),
+                fee: self.fee.as_ref().map(|fee| fee.check("/fee", check)),
                 expected_fee: (self.expected_fee.as_ref())
-                    .map(|fee| fee.check("/expected_fee", &mut check)),
-                reason: check_reason("/reason", self.reason.as_deref(), &mut check),
+                    .map(|fee| fee.check("/expected_fee", check)),
+                reason: check_reason("/reason", self.reason.as_deref(), check),
             },
-        };
-        check.finish()?;
-        Ok(draft)
+        }
     }
 }
 
 /// The requested changes; fields that are `None` do not change.
-#[derive(Debug)]
+#[derive(Debug, Default)]
 pub struct ChangeDraft {
     pub check_in: Option<Night>,
     pub check_out: Option<Night>,
@@ -115,6 +124,9 @@ pub struct ChangeDraft {
     pub extras: Extras,
     pub expected_total: Option<Expected>,
     pub cause: CauseDraft,
+    /// In place of the dates and the lines.
+    pub room: Option<RoomDraft>,
+    pub overrides: bool,
 }
 
 impl ChangeDraft {
@@ -125,6 +137,8 @@ impl ChangeDraft {
         let total = self.expected_total.as_ref().map(Expected::meaning);
         let stay = (self.check_in, self.check_out, lines);
         let released = (stay, guest, self.requests.clone(), total, self.cause.clone());
-        Appended(released, self.extras.meaning())
+        let of_rooms = (self.room.is_some() || self.overrides)
+            .then(|| ("rooms", self.room.clone(), self.overrides));
+        Appended(Appended(released, self.extras.meaning()), of_rooms)
     }
 }

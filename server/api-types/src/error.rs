@@ -47,6 +47,10 @@ pub enum Error {
     CurrencyMismatch(Currency),
     /// A guest has named a channel, or asked for a complimentary stay.
     SaleByGuest,
+    /// A guest or agent overrides restrictions, or names a price.
+    ExceptionByGuest,
+    /// An agreed price is not in this currency.
+    AgreedCurrency(Currency),
     /// The transfer has made its booking before the request to cancel could end the wait for it.
     PaidMeanwhile,
     /// A change contains only part of the guest's data, and the rest has been erased.
@@ -96,6 +100,7 @@ pub enum Thing {
     RatePlan,
     Hold,
     Booking,
+    Room,
     Receipt,
     Waitlist,
     Block,
@@ -122,6 +127,7 @@ impl Thing {
             Self::RatePlan => "rate_plan",
             Self::Hold => "hold",
             Self::Booking => "booking",
+            Self::Room => "room",
             Self::Receipt => "receipt",
             Self::Waitlist => "waitlist",
             Self::Block => "block",

@@ -12,7 +12,7 @@ use holdfast_engine::hold::{Hold, Sale, Status as EngineStatus, Terms};
 use holdfast_engine::ids::{HoldId, HotelId, RatePlanId, RoomTypeId};
 use holdfast_engine::limits::{
     ADULT_AGE, CHANNEL_BYTES_MAX, CHILDREN_MAX, HOLD_LINES_MAX, HOLD_TTL_S_DEFAULT, HOLD_TTL_S_MIN,
-    LINE_QUANTITY_MAX, REFERENCE_BYTES_MAX,
+    LINE_QUANTITY_MAX, MAX_STAY_MAX, PRICE_MAX, REFERENCE_BYTES_MAX,
 };
 use holdfast_engine::zone::Zone;
 use holdfast_engine::{Night, Reader};
@@ -27,6 +27,8 @@ use super::quote::QuoteView;
 use super::shown::Shown;
 use super::stay;
 use super::text::check_line;
+use crate::cause::Sum;
+use crate::cause::draft::StatedAmount;
 use crate::error::refused::{ProductIds, product_ids};
 use crate::instant::Local;
 use crate::message;
@@ -66,10 +68,13 @@ pub struct HoldBody {
     /// Whether the stay is free of charge. Only for partners and admins, and not with `promo_code`.
     #[serde(default)]
     pub complimentary: bool,
+    /// For hotels and admins: passes closures and rules about the stay, but never the count of rooms.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub override_restrictions: bool,
 }
 
 /// A number of rooms of one type on one rate plan.
-#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+#[derive(Debug, Clone, Default, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct LineBody {
     #[schema(example = "rt_06f2k9d0c5xk7v8zq1m3n4p5r6")]
@@ -86,6 +91,22 @@ pub struct LineBody {
     #[serde(default)]
     #[schema(example = json!([5, 8]))]
     pub children_ages: Vec<u8>,
+    /// For hotels and admins, but not for clerks: the price of one room for all its nights, including
+    /// taxes. It replaces the calendar's, and gets no discount.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub agreed_total: Option<Sum>,
+    /// Only in a change: the line's own arrival.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schema(format = Date)]
+    pub check_in: Option<String>,
+    /// Only in a change: the line's own departure.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schema(format = Date)]
+    pub check_out: Option<String>,
+    /// Only in a change, where it is ignored, so that the lines of a reply can be sent back.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schema(value_type = Option<MoneyBody>)]
+    pub total: Option<Money>,
 }
 
 fn one() -> u16 {
@@ -98,7 +119,7 @@ impl HoldBody {
         let draft = HoldDraft {
             hotel: self.hotel_id.parse().ok(),
             stay: stay::check_stay("/", (&self.check_in, &self.check_out), &mut check),
-            lines: check_lines(&self.lines, &mut check),
+            lines: check_lines(&self.lines, HOLD_LINES_MAX, &mut check),
             ttl_s: check_ttl(self.ttl_s, &mut check),
             expected_total: check_expected(self.expected_total.as_ref(), &mut check),
             client_reference: self
@@ -124,36 +145,86 @@ impl HoldBody {
         if self.complimentary && self.promo_code.is_some() {
             check.fault("/promo_code", "field.unexpected", "a complimentary stay has no promotion");
         }
-        Sale { channel: self.channel.clone(), complimentary: self.complimentary }
+        for (position, line) in self.lines.iter().take(HOLD_LINES_MAX).enumerate() {
+            let of_changes = [
+                ("check_in", line.check_in.is_some()),
+                ("check_out", line.check_out.is_some()),
+                ("total", line.total.is_some()),
+            ];
+            for (field, _) in of_changes.into_iter().filter(|(_, is_named)| *is_named) {
+                check.fault(
+                    &format!("/lines/{position}/{field}"),
+                    "field.unexpected",
+                    "is only for a change of a booking",
+                );
+            }
+            if self.complimentary && line.agreed_total.is_some() {
+                check.fault(
+                    &format!("/lines/{position}/agreed_total"),
+                    "field.unexpected",
+                    "a complimentary stay has no price",
+                );
+            }
+        }
+        Sale {
+            channel: self.channel.clone(),
+            complimentary: self.complimentary,
+            overrides: self.override_restrictions,
+        }
     }
 }
 
 /// Checks the lines of a hold or of a change.
-pub fn check_lines(bodies: &[LineBody], check: &mut Check) -> Vec<LineDraft> {
-    if !(1..=HOLD_LINES_MAX).contains(&bodies.len()) {
-        let detail = message!("must have 1 to {most} lines", most = HOLD_LINES_MAX);
+pub fn check_lines(bodies: &[LineBody], most: usize, check: &mut Check) -> Vec<LineDraft> {
+    if !(1..=most).contains(&bodies.len()) {
+        let detail = message!("must have 1 to {most} lines", most);
         check.fault("/lines", "list.length", detail);
     }
-    let mut lines = Vec::with_capacity(bodies.len().min(HOLD_LINES_MAX));
-    for (position, line) in bodies.iter().take(HOLD_LINES_MAX).enumerate() {
+    let mut lines = Vec::with_capacity(bodies.len().min(most));
+    for (position, line) in bodies.iter().take(most).enumerate() {
         let at =
             |field: &'static str| fmt::from_fn(move |f| write!(f, "/lines/{position}/{field}"));
-        if line.children_ages.len() > CHILDREN_MAX {
-            let detail = message!("at most {most} per room", most = CHILDREN_MAX);
-            check.fault(&at("children_ages"), "list.too_long", detail);
-        }
-        if line.children_ages.iter().any(|age| *age >= ADULT_AGE) {
-            check.fault(&at("children_ages"), "field.range", stay::age_detail());
-        }
+        check_children(&at("children_ages"), &line.children_ages, check);
         lines.push(LineDraft {
             room_type: line.room_type_id.parse().ok(),
             rate_plan: line.rate_plan_id.parse().ok(),
             quantity: check.range(&at("quantity"), line.quantity, 1..=LINE_QUANTITY_MAX),
             adults: check.range(&at("adults"), line.adults, 1..=u8::MAX),
             children: line.children_ages.clone(),
+            agreed_total: line
+                .agreed_total
+                .as_ref()
+                .map(|sum| check_agreed(&at("agreed_total").to_string(), sum, check)),
+            check_in: line
+                .check_in
+                .as_ref()
+                .map(|text| stay::check_night(&at("check_in").to_string(), text, check)),
+            check_out: line
+                .check_out
+                .as_ref()
+                .map(|text| stay::check_night(&at("check_out").to_string(), text, check)),
         });
     }
     lines
+}
+
+pub(crate) fn check_children(pointer: &impl fmt::Display, ages: &[u8], check: &mut Check) {
+    if ages.len() > CHILDREN_MAX {
+        check.fault(
+            pointer,
+            "list.too_long",
+            message!("at most {most} per room", most = CHILDREN_MAX),
+        );
+    }
+    if ages.iter().any(|age| *age >= ADULT_AGE) {
+        check.fault(pointer, "field.range", stay::age_detail());
+    }
+}
+
+pub(crate) fn check_agreed(pointer: &str, total: &Sum, check: &mut Check) -> StatedAmount {
+    let total = total.check(pointer, check);
+    check.range(pointer, total.amount.0, 0..=PRICE_MAX * i64::from(MAX_STAY_MAX));
+    total
 }
 
 fn check_ttl(asked: Option<u32>, check: &mut Check) -> u32 {
@@ -217,6 +288,14 @@ pub struct LineView {
     pub children_ages: Vec<u8>,
     /// Price of all rooms and nights of the line, including taxes.
     pub total: Money,
+    /// Present if the line has other dates than its booking.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(value_type = Option<String>, format = Date)]
+    pub check_in: Option<Shown<Night>>,
+    /// Present with `check_in`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(value_type = Option<String>, format = Date)]
+    pub check_out: Option<Shown<Night>>,
 }
 
 /// A hold.
@@ -281,9 +360,11 @@ impl<'a> Names<'a> {
     }
 
     pub fn lines_of(&self, terms: &Terms) -> Vec<LineView> {
-        let named = terms.lines.iter().zip(&self.lines);
+        let named = terms.dated_lines().zip(&self.lines);
         named
-            .map(|(line, ids)| LineView {
+            .map(|((stay, line), ids)| LineView {
+                check_in: (stay != terms.stay()).then_some(Shown(stay.check_in)),
+                check_out: (stay != terms.stay()).then_some(Shown(stay.check_out)),
                 room_type_id: ids.room_type.map(Shown),
                 rate_plan_id: ids.rate_plan.map(Shown),
                 quantity: line.quantity,

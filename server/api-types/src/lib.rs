@@ -58,6 +58,7 @@ pub mod quote;
 pub mod rate_plan;
 pub mod receipt;
 pub mod report;
+pub mod room;
 pub mod room_type;
 pub mod saved_search;
 pub mod saved_text;

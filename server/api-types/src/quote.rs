@@ -264,7 +264,7 @@ impl QuoteView {
                 *sum = sum.saturating_add(part);
             }
             let about = Priceable {
-                check_in,
+                check_in: check_in.plus(line.delay),
                 quantity: line.quantity,
                 currency,
                 policy: &line.policy,

@@ -1,8 +1,9 @@
 //! Rate plan requests and replies, including the cancellation policy.
 
 use holdfast_engine::catalogue::{
-    Adjustment, Deposit as EngineDeposit, Derivation, MealPlan as EngineMealPlan,
-    Penalty as EnginePenalty, Policy, RatePlanDraft, Tier as EngineTier,
+    Adjustment, DateChanges as EngineDateChanges, Deposit as EngineDeposit, Derivation,
+    MealPlan as EngineMealPlan, Penalty as EnginePenalty, Policy, RatePlanDraft,
+    Tier as EngineTier,
 };
 use holdfast_engine::codec::Encode;
 use holdfast_engine::ids::{RatePlanId, RatePlanIx};
@@ -42,6 +43,9 @@ pub struct RatePlanBody {
     /// The part that is paid at booking. Default: everything. The rest is paid at the hotel.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub deposit: Option<Deposit>,
+    /// When a guest may move a stay to other dates. Default: `always`. A change without this field keeps it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub date_changes: Option<DateChanges>,
     /// Default minimum nights, 1 to 62, of a stay that arrives on a given night.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub min_stay_arrival: Option<u8>,
@@ -83,6 +87,17 @@ pub struct RatePlanBody {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub extra_adult: Option<i64>,
 }
+
+/// When a guest may move a stay to other dates. A stay can always be extended or shortened.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[serde(rename_all = "snake_case")]
+pub enum DateChanges {
+    Always,
+    /// Only while cancelling the room is free.
+    WhileFree,
+}
+
+same_variants!(DateChanges, EngineDateChanges: Always, WhileFree);
 
 /// The meals that the price includes.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
@@ -202,6 +217,7 @@ impl RatePlanBody {
             deposit: check_deposit(self.deposit, &mut check),
             occupancy: check_occupancy(self.base_occupancy, &self.occupancy, extra, &mut check),
             derived_from: None,
+            date_changes: self.date_changes.map(Into::into).unwrap_or_default(),
         };
         check_code(self.code.as_deref(), &mut check);
         check.finish()?;
@@ -218,6 +234,7 @@ impl RatePlanBody {
             tax_inclusive: draft.tax_inclusive,
             cancellation: tiers(&draft.policy),
             deposit: Deposit::of(draft.deposit),
+            date_changes: Some(draft.date_changes.into()),
             derived_from: draft.derived_from.zip(parent).map(|(it, id)| DerivedFrom::of(it, id)),
             occupancy: occupancy_of(&draft.occupancy),
             base_occupancy: draft.occupancy.base,

@@ -80,7 +80,10 @@ objects! {
         expires_at, extensions_left, booking_id: if_some, client_reference: if_some,
         promo_code: if_some, block_id: if_some, channel, complimentary, created_at
     }
-    LineView { room_type_id, rate_plan_id, quantity, adults, children_ages, total }
+    LineView {
+        room_type_id, rate_plan_id, quantity, adults, children_ages, total, check_in: if_some,
+        check_out: if_some
+    }
     QuoteView { lines, amounts: flatten, deposit, tax_version }
     LineQuote { room_type_id, rate_plan_id, quantity, quote: flatten }
     StayQuote { nights, amounts: flatten, deposit, cancellation }

@@ -117,6 +117,9 @@ fn guests() -> OpenApiRouter<AppState> {
         .routes(routes!(holdfast_api_hot::bookings::create, bookings::list))
         .routes(routes!(holdfast_api_hot::batches::bookings))
         .routes(routes!(bookings::read, bookings::change, bookings::cancel))
+        .routes(routes!(bookings::rooms::list))
+        .routes(routes!(bookings::rooms::change, bookings::rooms::give_up))
+        .routes(routes!(bookings::desk::resend_confirmation))
 }
 
 fn partners() -> OpenApiRouter<AppState> {

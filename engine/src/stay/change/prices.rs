@@ -23,6 +23,11 @@ impl Change<'_> {
                 let discount = self.discount_for(&layout.after).filter(|_| promo_has_money);
                 self.change_party(layout, discount)?;
                 self.take_lower_price(layout, discount);
+                layout.is_free_upgrade |= self.booking.terms.is_complimentary()
+                    && layout
+                        .sources
+                        .iter()
+                        .any(|it| matches!(it, Source::Moved | Source::MovedByHotel));
                 self.price_as_today(layout, Source::is_unpriced, discount)?;
                 self.withdraw_discount(layout).ok_or(Code::PriceOutOfRange)?;
             }

@@ -45,6 +45,14 @@ impl From<Error> for Problem {
             Error::SaleByGuest => {
                 Self::forbidden("Only the hotel can set `channel` or `complimentary`.")
             }
+            Error::ExceptionByGuest => {
+                Self::forbidden("Only the hotel can override restrictions or agree a price.")
+            }
+            Error::AgreedCurrency(currency) => Self::field(
+                "/agreed_total/currency",
+                "currency.mismatch",
+                message!("this is sold in {currency}", currency = currency.code()),
+            ),
             Error::PaidMeanwhile => Self::version_mismatch().of_request(),
             Error::GuestErased => {
                 Self::field("/guest", "field.required", "the guest's data has been erased")
@@ -615,6 +623,8 @@ fn detail(code: Code) -> &'static str {
         Code::HoldExtensionLimit => "The hold cannot be extended again.",
         Code::PaymentDeclined => "The payment was declined; the hold remains valid.",
         Code::InUse => "Bookings, holds or blocks still depend on this.",
+        Code::DatesFixed => "These dates can be moved only while cancelling is free.",
+        Code::BookingTooLarge => "The booking would have too many different rooms.",
         Code::BookingState => "The booking's state does not allow this.",
         Code::WaitlistNotNeeded => "Rooms are available: hold them instead of waiting.",
         Code::WaitlistLimit => "The waitlist is full, or you have too many waitlist entries.",

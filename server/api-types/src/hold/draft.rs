@@ -1,11 +1,14 @@
 //! A request to hold after its validation, and what it means for its idempotency key.
 
+use holdfast_engine::Night;
 use holdfast_engine::codec::{Encode, Widened};
 use holdfast_engine::hold::Sale;
 use holdfast_engine::ids::{BlockId, HotelId, RatePlanId, RoomTypeId};
+use holdfast_engine::money::Amount;
 use holdfast_engine::promo::PromoCode;
 use holdfast_engine::stay::{Stay, by_age};
 
+use crate::cause::draft::StatedAmount;
 use crate::money::Expected;
 
 /// The data of a request to hold.
@@ -39,18 +42,42 @@ pub struct LineDraft {
     pub adults: u8,
     /// Ages per room, in years.
     pub children: Vec<u8>,
+    pub agreed_total: Option<StatedAmount>,
+    /// Only in a change.
+    pub check_in: Option<Night>,
+    pub check_out: Option<Night>,
 }
 
 /// Rooms of one kind for one party; lines with the same meaning have the same kind.
-pub type Kind = (Option<RoomTypeId>, Option<RatePlanId>, u8, Vec<u8>);
+#[derive(Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Kind {
+    room_type: Option<RoomTypeId>,
+    rate_plan: Option<RatePlanId>,
+    adults: u8,
+    children: Vec<u8>,
+    agreed_total: Option<Amount>,
+    dates: (Option<Night>, Option<Night>),
+}
+
+holdfast_engine::stored!(Kind {} tagged { 1 => agreed_total, 2 => dates } { room_type, rate_plan, adults, children });
+
+impl LineDraft {
+    pub(crate) fn kind(&self) -> Kind {
+        Kind {
+            room_type: self.room_type,
+            rate_plan: self.rate_plan,
+            adults: self.adults,
+            children: by_age(&self.children).to_vec(),
+            agreed_total: self.agreed_total.as_ref().map(|total| total.amount),
+            dates: (self.check_in, self.check_out),
+        }
+    }
+}
 
 /// The meaning of the lines, independent of the order of lines, rooms and ages.
 pub fn meaning_of(lines: &[LineDraft]) -> Vec<(Kind, u32)> {
-    let of_line = |line: &LineDraft| {
-        let children = by_age(&line.children).to_vec();
-        ((line.room_type, line.rate_plan, line.adults, children), u32::from(line.quantity))
-    };
-    let mut rooms: Vec<_> = lines.iter().map(of_line).collect();
+    let mut rooms: Vec<_> =
+        lines.iter().map(|line| (line.kind(), u32::from(line.quantity))).collect();
     rooms.sort_unstable();
     rooms.dedup_by(|(kind, more), (kept, quantity)| {
         let is_same = kind == kept;

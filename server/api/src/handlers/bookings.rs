@@ -1,6 +1,7 @@
 //! Bookings: list your own, and read, change or cancel one.
 
 pub mod desk;
+pub mod rooms;
 
 use std::sync::Arc;
 
@@ -80,14 +81,23 @@ pub async fn change(
     let by = state.on_behalf_of(&principal);
     let found = by.visible_booking(id).await?;
     let draft = body.check()?;
-    let change = Change { by, found: &found, version, draft: &draft };
+    run_change(&state, &Change { by, found: &found, version, draft: &draft }, params, key).await
+}
+
+async fn run_change(
+    state: &AppState,
+    change: &Change<'_>,
+    params: ChangeParams,
+    key: MaybeIdempotencyKey,
+) -> Result<Reply, Problem> {
+    let Change { by, found, draft, .. } = change;
     if params.dry_run {
         let view = show_booking(&state.app, &found.hotel, &change.preview()?);
         let view = BookingView { dry_run: true, ..view };
         return Ok(Reply::ok(&view).etag(found.booking.version));
     }
-    let key = key.0.map(|key| key.bind(state.sealer(), &principal, &draft.meaning()));
-    changed(&state, &change.submit(key).await?)
+    let key = key.0.map(|key| key.bind(state.sealer(), by.principal, &draft.meaning()));
+    changed(state, &Box::pin(change.submit(key)).await?)
 }
 
 /// Cancel a booking
@@ -108,8 +118,12 @@ pub async fn cancel(
 ) -> Result<Reply, Problem> {
     let draft = params.check()?;
     let by = state.on_behalf_of(&principal);
-    let cancelled = Box::pin(by.request_cancellation(id, version, &draft, params.dry_run)).await;
-    let (view, done) = cancelled.map_err(with_fee_in_query)?;
+    ended(Box::pin(by.request_cancellation(id, version, &draft, params.dry_run)).await)
+}
+
+/// The reply to the cancellation of a booking or of a room.
+fn ended(result: Result<(BookingView, Option<Done<()>>), Error>) -> Result<Reply, Problem> {
+    let (view, done) = result.map_err(with_fee_in_query)?;
     let reply = Reply::ok(&view).etag(view.version);
     Ok(match done {
         Some(done) => reply.done(&done),

@@ -102,6 +102,7 @@ fn of(operation: Operation) -> Option<Value> {
             "payment": {"method": "mock", "token": "tok_ok"},
             "requests": "A quiet room, please.",
         }),
+        ChangeRoom => json!({"guest_name": "สมหญิง ใจดี"}),
         ChangeBooking => json!({"requests": "We arrive after ten."}),
         RecordPayment | RecordRefund => {
             json!({"amount": {"amount": 10_000, "currency": "THB"}})

@@ -21,6 +21,7 @@ use holdfast_api_types::photo::PhotoBody;
 use holdfast_api_types::promo::PromoBody;
 use holdfast_api_types::rate_plan::RatePlanBody;
 use holdfast_api_types::receipt::{ReceiptBody, VoidBody};
+use holdfast_api_types::room::RoomChangeBody;
 use holdfast_api_types::room_type::RoomTypeBody;
 use holdfast_api_types::saved_search::SavedSearchBody;
 use holdfast_api_types::webhook::WebhookBody;
@@ -35,6 +36,7 @@ use serde_json::{Value, json};
 /// For the example of each body with a key: the first 64 bits of the digest of its meaning.
 const KNOWN: &[(&str, u64)] = &[
     ("patch /v1/bookings/{id}", 0xfc9c_67ae_0ec0_7591),
+    ("patch /v1/bookings/{id}/rooms/{number}", 0),
     ("post /v1/admin/additions/{id}/take-down", 0xce57_1d46_2a59_79be),
     ("post /v1/admin/agent-keys", 0xcf84_494e_ec3c_64eb),
     ("post /v1/admin/changes/{id}/return", 0x1627_db8f_7ff4_8ffe),
@@ -96,6 +98,9 @@ fn meaning(operation: &str, example: &Value) -> Option<Vec<u8>> {
         "post /v1/holds/{id}/extend" => bytes(&read::<ExtendBody>(example).check().unwrap()),
         "post /v1/bookings" => bytes(&read::<BookingBody>(example).check().unwrap().meaning()),
         "patch /v1/bookings/{id}" => bytes(&read::<ChangeBody>(example).check().unwrap().meaning()),
+        "patch /v1/bookings/{id}/rooms/{number}" => {
+            bytes(&read::<RoomChangeBody>(example).check(1).unwrap().meaning())
+        }
         "post /v1/bookings/{id}/no-show" => bytes(&read::<NoShowBody>(example).check().unwrap()),
         "post /v1/bookings/{id}/refunds" | "post /v1/bookings/{id}/payment/write-off" => {
             bytes(&read::<CorrectionBody>(example).check().unwrap())

@@ -165,11 +165,13 @@ const BLOCK: Codes = &[
 const GUEST: Codes = &["email.invalid", "field.required", "field.time", "phone.invalid"];
 /// For requests that say who pays.
 const CAUSE: Codes = &["booking.state", "engine.upgrading", "payment.fee"];
+const CHANGE: Codes = &["auth.forbidden", "booking.dates_fixed", "booking.too_large"];
 /// Errors in the body of a hold.
 const HOLD: Codes = &[
     "auth.forbidden",
     "block.not_found",
     "block.state",
+    "engine.upgrading",
     "field.unexpected",
     "hotel.not_found",
     "list.length",
@@ -266,6 +268,7 @@ fn own(operation: Operation) -> &'static [Codes] {
             &["hold.quota_exceeded", "reference.duplicate"],
         ],
         ChangeBooking => &[
+            CHANGE,
             GUEST,
             TEXT,
             STAY,
@@ -274,6 +277,16 @@ fn own(operation: Operation) -> &'static [Codes] {
             &["hold.quota_exceeded"],
             &["list.length", "list.too_long", "rate_plan.not_found", "room_type.not_found"],
         ],
+        ChangeRoom => &[
+            CHANGE,
+            TEXT,
+            STAY,
+            DATES,
+            CAUSE,
+            &["field.required", "field.unexpected", "hold.quota_exceeded", "list.too_long"],
+            &["rate_plan.not_found", "room.not_found", "room_type.not_found"],
+        ],
+        GiveUpRoom => &[CAUSE, TEXT, &["booking.too_large", "price.changed", "room.not_found"]],
         CancelBooking => &[CAUSE, TEXT, &["price.changed"]],
         ReportNoShow => &[CAUSE, TEXT],
         CheckIn | CheckOut | ConfirmTransfer => &[&["booking.state"]],

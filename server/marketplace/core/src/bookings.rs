@@ -4,9 +4,11 @@ pub mod cancel;
 pub mod cause;
 pub mod change;
 pub mod desk;
+mod exceptions;
 pub mod list;
 pub mod personal;
 pub mod purchase;
+mod rooms;
 pub mod view;
 
 use std::sync::Arc;

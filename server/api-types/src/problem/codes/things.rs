@@ -9,12 +9,18 @@ super::codes! {
     ["block.state", 409] "Not possible in the block's state"
         "The block is tentative or released, and this request needs a definite block."
         "Make the block definite, or remove it from the request.";
+    ["booking.dates_fixed", 409] "The dates can no longer be moved"
+        "The room's plan lets a guest move its dates only while cancelling is free."
+        "Keep the dates, or ask the hotel, which can send `override_restrictions`.";
     ["booking.not_found", 404] "Booking not found"
         "No booking has this id, or it belongs to someone else."
         "Check the id and the token; `/v1/bookings` lists your bookings.";
     ["booking.state", 409] "Not possible in the booking's state"
         "The booking was cancelled, has started or is over, or it is too early or too late for this request."
         "Read the booking, and check its `status` and dates.";
+    ["booking.too_large", 409] "The booking has too many different rooms"
+        "The change would exceed a booking's limit of lines, or of nights of rooms that differ."
+        "Give the rooms the same dates and guests, or make a second booking.";
     ["calendar.refused", 409] "The calendar cannot take these values"
         "The values conflict with the hotel's present state, such as rooms that are sold; `detail` says whether a part was saved."
         "Read the inventory again, and send values that fit.";
@@ -153,6 +159,9 @@ super::codes! {
     ["reference.limit", 409] "Too many client references"
         "The number of your stored references has reached its limit."
         "Leave out `client_reference`, or wait until older references expire.";
+    ["room.not_found", 404] "Room not found"
+        "The booking has no room with this number."
+        "List the booking's rooms, which are numbered from 1.";
     ["room_type.not_found", 404, 422] "Room type not found"
         "No room type has this id, or it was removed or belongs to another partner."
         "Check the id and the token.";

@@ -22,7 +22,7 @@ use holdfast_http::state::AppState;
 use holdfast_marketplace::bookings::view::show_booking;
 use holdfast_marketplace::privacy::Named;
 use holdfast_marketplace::reports::sheets;
-use holdfast_marketplace::waits;
+use holdfast_marketplace::{mail, waits};
 
 use super::changed;
 use crate::handlers::{Empty, Workbook};
@@ -138,6 +138,24 @@ pub async fn undo(
 ) -> Result<Reply, Problem> {
     let key = key.bind(state.sealer(), &caller, &());
     changed(&state, &state.on_behalf_of(&caller).undo_desk_step(booking, version, key).await?)
+}
+
+/// Send the confirmation again
+///
+/// Mails the booking as it is now to its guest. The booking must be active, and have an e-mail address.
+#[utoipa::path(post, path = "/v1/bookings/{id}/confirmation", request_body = Option<Empty>,
+    params(("Idempotency-Key" = String, Header)), responses((status = 204)))]
+pub async fn resend_confirmation(
+    State(state): State<AppState>,
+    Manager(caller): Manager,
+    Id(booking): Id<BookingId>,
+    key: IdempotencyKey,
+    _: MaybeJson<Empty>,
+) -> Result<Reply, Problem> {
+    let key = key.bind(state.sealer(), &caller, &());
+    Ok(Reply::no_content(
+        &mail::resend_confirmation(state.on_behalf_of(&caller), booking, Some(key)).await?,
+    ))
 }
 
 /// Erase a guest without an e-mail address

@@ -58,7 +58,7 @@ pub(super) fn check_fee(cause: &Cause, fee: Fee, currency: Currency) -> Result<(
     if cause.expects(fee) {
         return Ok(());
     }
-    Err(PaymentError::FeeChanged { fee: fee.charged, currency }.into())
+    Err(PaymentError::FeeChanged { fee: fee.shown(), currency }.into())
 }
 
 fn check_not_raised(cause: &Cause, fee: Fee, currency: Currency) -> Result<(), Error> {
@@ -77,7 +77,7 @@ pub(super) fn with_fee(
     let refusal = error.refused().map(|refused| &refused.refusal);
     let is_of_fee = refusal.is_some_and(|it| it.code == Code::PriceChanged && it.total.is_none());
     match is_of_fee.then(fee).flatten() {
-        Some(fee) => PaymentError::FeeChanged { fee: fee.charged, currency }.into(),
+        Some(fee) => PaymentError::FeeChanged { fee: fee.shown(), currency }.into(),
         None => error,
     }
 }

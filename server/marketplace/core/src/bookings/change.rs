@@ -1,22 +1,26 @@
 //! Changes dates, rooms or guest data of a booking in one step, or calculates what that would cost.
 
+mod request;
+
 use std::sync::Arc;
 
 use holdfast_api_types::booking::draft::Personal;
 use holdfast_api_types::change::ChangeDraft;
 use holdfast_api_types::error::Error;
+use holdfast_api_types::limits::ROOM_GUESTS_MAX;
+use holdfast_api_types::room::RoomDraft;
+use holdfast_engine::booking::Booking;
 use holdfast_engine::booking::cause::{Cause, Fee};
-use holdfast_engine::booking::{Booking, fees};
-use holdfast_engine::catalogue::Hotel;
 use holdfast_engine::command::{Act, Along, Modify, Pay};
-use holdfast_engine::stay::{StayRequest, check_change};
+use holdfast_engine::hold::Terms;
+use holdfast_engine::stay::{self, Changed, StayRequest};
 use holdfast_engine::{Code, Command, Idempotency, Refusal};
 
 use super::cause::{check_fee, with_fee};
 use super::personal::address_missing;
 use super::{Visible, changed};
-use crate::app::{Done, OnBehalfOf};
-use crate::holds::{check_offered, expected_in, explain_quota, hold_line, rate_plan_of};
+use crate::app::{App, Done, OnBehalfOf};
+use crate::holds::{expected_in, explain_quota};
 use crate::idempotency::Begun;
 
 /// A request to change a booking.
@@ -50,12 +54,43 @@ impl Change<'_> {
             }
         };
         self.found.check_open(self.by.app)?;
+        if !self.depends_on_booking() || self.version == Some(self.found.booking.version) {
+            return self.send(key).await;
+        }
+        // This node may not have the current booking yet, and a concurrent change must not be undone.
+        self.by.app.catch_up().await?;
+        let found = self.by.visible_booking(self.found.booking.id).await?;
+        Change { found: &found, version: self.version.or(Some(found.booking.version)), ..*self }
+            .send(key)
+            .await
+    }
+
+    /// Whether the command, or the caller's right to it, is derived from the booking as it is.
+    fn depends_on_booking(&self) -> bool {
+        let has_dates =
+            self.draft.lines.iter().flatten().any(|it| it.check_in.or(it.check_out).is_some());
+        changes_personal(self.draft)
+            || self.draft.room.as_ref().is_some_and(|room| !room.gives_up)
+            || has_dates
+            || self.by.principal.assignment.is_some()
+    }
+
+    async fn send(&self, key: Option<Idempotency>) -> Result<Done<Arc<Booking>>, Error> {
         let app = self.by.app;
         let currency = self.found.booking.terms.currency;
         let cause = self.by.cause(self.found, &self.draft.cause)?;
-        let act = Act::Modify(Box::new(self.modify().await?));
-        let fee = self.changed(&cause).ok().map(|(_, fee)| fee);
-        let verb = app.verb(act, cause, fee, currency)?;
+        let wanted = self.stay_request()?;
+        let needs_result = !self.by.may_enlarge(&self.found.booking.terms)
+            || (wanted.lines.is_some() && self.draft.extras.room_guests.is_some());
+        let result = match self.changed(&wanted, &cause) {
+            Err(error) if needs_result && self.found.check_version(self.version).is_ok() => {
+                return Err(error);
+            }
+            // The log refuses it too, and stores that answer.
+            result => result.ok(),
+        };
+        let act = Act::Modify(Box::new(self.modify(wanted, result.as_ref())?));
+        let verb = app.verb(act, cause, result.map(|it| it.fee), currency)?;
         self.keep_agreed().await?;
         changed(app.submit(Command { idempotency: key, ..Command::plain(verb) }, None).await?)
     }
@@ -63,14 +98,20 @@ impl Change<'_> {
     /// What the change would retain now; `None` if it would be refused.
     fn fee(&self) -> Option<Fee> {
         let cause = self.by.cause(self.found, &self.draft.cause).ok()?;
-        self.changed(&cause).ok().map(|(_, fee)| fee)
+        Some(self.changed(&self.stay_request().ok()?, &cause).ok()?.fee)
     }
 
     /// A hotel sets its own prices, so its change of a guest's stay must not reach the guest's card.
     async fn keep_agreed(&self) -> Result<(), Error> {
         let booking = &self.found.booking;
-        let ChangeDraft { check_in, check_out, lines, .. } = self.draft;
-        let may_cost_more = check_in.is_some() || check_out.is_some() || lines.is_some();
+        let ChangeDraft { check_in, check_out, lines, room, .. } = self.draft;
+        let only_renames = |room: &RoomDraft| {
+            RoomDraft { number: 0, guest_name: None, ..room.clone() } == RoomDraft::default()
+        };
+        let may_cost_more = check_in.is_some()
+            || check_out.is_some()
+            || lines.is_some()
+            || room.as_ref().is_some_and(|room| !room.gives_up && !only_renames(room));
         let is_kept = booking.payment.ledger.as_ref().is_some_and(|it| it.agreed.is_some());
         if may_cost_more && !is_kept && self.by.acting() != booking.principal {
             let kept = self.by.transact(None, |transaction| {
@@ -82,18 +123,17 @@ impl Change<'_> {
         Ok(())
     }
 
-    async fn modify(&self) -> Result<Modify, Error> {
+    fn modify(&self, wanted: StayRequest, result: Option<&Changed>) -> Result<Modify, Error> {
         let Self { by, found, version, draft } = *self;
         let app = by.app;
-        let mut booking = found.booking.clone();
-        if changes_personal(draft) && version != Some(booking.version) {
-            // Missing fields come from the current state, which this node may not have yet. Confirm
-            // it first, so that a concurrent change is not undone.
-            app.catch_up().await?;
-            booking = by.visible_booking(booking.id).await?.booking;
-        }
-        let version = version.or(changes_personal(draft).then_some(booking.version));
-        let personal = changed_personal(draft, app.personal_of(&booking))?;
+        let booking = &found.booking;
+        let order = match result.filter(|_| wanted.lines.is_some()) {
+            Some(changed) => changed.order.clone(),
+            None => {
+                booking.terms.stored_rooms().map(|_| booking.terms.room_order()).unwrap_or_default()
+            }
+        };
+        let personal = changed_personal(draft, app.personal_of(booking), &order)?;
         personal.iter().try_for_each(|personal| by.check_personal(personal))?;
         let sealed = personal.map(|personal| app.seal(booking.id, &personal));
         let (guest, guest_key) = match sealed {
@@ -104,7 +144,7 @@ impl Change<'_> {
             booking: booking.id,
             principal: by.acting(),
             version,
-            wanted: self.stay_request()?,
+            wanted,
             guest,
             guest_key,
             expected_total: expected_in(draft.expected_total.as_ref(), booking.terms.currency)?,
@@ -116,53 +156,45 @@ impl Change<'_> {
         self.found.check_version(self.version)?;
         self.found.check_open(self.by.app)?;
         let cause = self.by.cause(self.found, &self.draft.cause)?;
-        let (booking, fee) = self.changed(&cause).map_err(|error| self.explained(error))?;
-        check_fee(&cause, fee, booking.terms.currency)?;
-        // A dry run keeps the version, so its decision takes the place of the one that made it.
-        let version = booking.version;
-        let before = Booking { version: version.saturating_sub(1), ..booking };
-        Ok(Booking { version, ..cause.noted(&before, fee) })
-    }
-
-    /// The booking with its new terms, and what it then retains.
-    fn changed(&self, cause: &Cause) -> Result<(Booking, Fee), Error> {
-        let reader = self.by.app.reader();
-        let now = self.by.app.now_ms();
-        let booking: &Booking = &self.found.booking;
-        let hotel: &Hotel = &self.found.hotel;
         let wanted = self.stay_request()?;
-        let expected = expected_in(self.draft.expected_total.as_ref(), booking.terms.currency)?;
-        let caller = self.by.acting();
-        let terms = check_change(reader, hotel, booking, &wanted, caller, now)
-            .map_err(|refusal| Error::judged(refusal, reader))?;
-        if let Some(unpaid) = reader.unpaid_after(caller, booking, &terms, now) {
-            reader
-                .check_unpaid(caller, hotel, unpaid)
-                .map_err(|refusal| Error::judged(refusal, reader))?;
-        }
-        if expected.is_some_and(|expected| expected != terms.total) {
-            let refusal = Refusal { total: Some(terms.total), ..Code::PriceChanged.into() };
-            return Err(Error::judged(refusal, reader));
-        }
-        let cancelling = fees::cancelling(booking, now, &booking.terms.zone(hotel));
-        let (fee, fee_floor) = cause.changing(booking, terms.total, cancelling);
-        Ok((Booking { terms: terms.into(), fee_floor, ..booking.clone() }, fee))
+        let changed = self.changed(&wanted, &cause).map_err(|error| self.explained(error))?;
+        check_fee(&cause, changed.fee, changed.terms.currency)?;
+        // A dry run keeps the version, so its decision takes the place of the one that made it.
+        let version = self.found.booking.version;
+        let before =
+            Booking { version: version.saturating_sub(1), ..Booking::clone(&self.found.booking) };
+        let noted = cause.noted_change(&before, &wanted, &changed);
+        Ok(Booking { version, terms: changed.terms.into(), fee_floor: changed.fee_floor, ..noted })
     }
 
-    fn stay_request(&self) -> Result<StayRequest, Error> {
-        let ChangeDraft { check_in, check_out, ref lines, .. } = *self.draft;
-        let Some(lines) = lines else {
-            return Ok(StayRequest { check_in, check_out, lines: None });
+    /// What the change makes of the booking, by this node's state.
+    fn changed(&self, wanted: &StayRequest, cause: &Cause) -> Result<Changed, Error> {
+        let reader = self.by.app.reader();
+        let judged = |refusal| Error::judged(refusal, reader);
+        let Visible { booking, hotel, .. } = self.found;
+        let expected = expected_in(self.draft.expected_total.as_ref(), booking.terms.currency)?;
+        let change = stay::Change {
+            shared: reader,
+            hotel,
+            zone: &booking.terms.zone(hotel),
+            booking,
+            wanted,
+            cause,
+            principal: self.by.acting(),
+            now: self.by.app.now_ms(),
+            is_legacy: false,
         };
-        let mut found = Vec::with_capacity(lines.len());
-        for (position, line) in lines.iter().enumerate() {
-            let rate_plan = rate_plan_of(self.by.app, &self.found.hotel, line, position)?;
-            if self.found.booking.terms.lines.iter().all(|it| it.room_type != rate_plan.room_type) {
-                check_offered(self.by.app, line, position)?;
-            }
-            found.push(hold_line(line, &rate_plan));
+        let changed = change.check().map_err(judged)?;
+        self.by.check_enlargement(&booking.terms, &changed.terms)?;
+        if let Some(unpaid) =
+            reader.unpaid_after(change.principal, booking, &changed.terms, change.now)
+        {
+            reader.check_unpaid(change.principal, hotel, unpaid).map_err(judged)?;
         }
-        Ok(StayRequest { check_in, check_out, lines: Some(found) })
+        if expected.is_some_and(|expected| expected != changed.terms.total) {
+            return Err(price_changed(self.by.app, &changed.terms));
+        }
+        Ok(changed)
     }
 
     /// Adds the booking's currency to a new total, and the limit to a quota.
@@ -175,10 +207,22 @@ impl Change<'_> {
     }
 }
 
-/// The new guest data; `None` if it does not change. Missing parts come from `before`.
+/// The refusal of another total than that of these terms.
+pub(super) fn price_changed(app: &App, terms: &Terms) -> Error {
+    let refusal = Refusal { total: Some(terms.total), ..Code::PriceChanged.into() };
+    let mut error = Error::judged(refusal, app.reader());
+    if let Error::Refused(refused) = &mut error {
+        refused.price_in(terms.currency);
+    }
+    error
+}
+
+/// The new guest data; `None` if it does not change. Missing parts come from `before`. `order` has the
+/// numbers of the rooms that `room_guests` names; it is empty if they count from 1.
 fn changed_personal(
     draft: &ChangeDraft,
     before: Option<Personal>,
+    order: &[u16],
 ) -> Result<Option<Personal>, Error> {
     if !changes_personal(draft) {
         return Ok(None);
@@ -192,16 +236,26 @@ fn changed_personal(
     if had_address && guest.email.is_empty() {
         return Err(address_missing());
     }
-    let personal = Personal {
-        guest,
-        requests: draft.requests.clone().or(requests),
-        extras: draft.extras.clone().over(extras),
-        reads_thai,
-    };
+    let mut named = draft.extras.clone();
+    let names = named.room_guests.take_if(|_| !order.is_empty());
+    let mut extras = named.over(extras);
+    if let Some(names) = names {
+        for (position, number) in order.iter().take(ROOM_GUESTS_MAX).enumerate() {
+            extras.set_name(*number, names.get(position).map_or("", String::as_str));
+        }
+    }
+    if let Some(RoomDraft { number, guest_name: Some(name), .. }) = &draft.room {
+        extras.set_name(*number, name);
+    }
+    let personal =
+        Personal { guest, requests: draft.requests.clone().or(requests), extras, reads_thai };
     personal.check_size()?;
     Ok(Some(personal))
 }
 
 fn changes_personal(draft: &ChangeDraft) -> bool {
-    draft.guest.is_some() || draft.requests.is_some() || !draft.extras.is_empty()
+    draft.guest.is_some()
+        || draft.requests.is_some()
+        || !draft.extras.is_empty()
+        || draft.room.as_ref().is_some_and(|room| room.guest_name.is_some())
 }

@@ -20,7 +20,7 @@ use super::view::show_booking;
 use crate::app::{App, OnBehalfOf};
 use crate::limits::LISTED_BOOKINGS_MAX;
 
-/// The lists of one day. A booking can be in two of them.
+/// The lists of one day. A booking can be in several of them.
 #[derive(Default)]
 pub struct DayLists {
     pub arrivals: Vec<Arc<Booking>>,
@@ -85,17 +85,17 @@ impl App {
         let mut lists = DayLists::default();
         let today = hotel.zone.night_at(self.now_ms());
         for booking in self.bookings_at(hotel, Dates { to: day, ..Dates::ALL }) {
-            let Stay { check_in, mut check_out } = booking.sold_stay();
-            // A guest who is overdue has still to leave.
-            if booking.status == Status::CheckedIn {
-                check_out = check_out.max(today);
-            }
             if matches!(booking.status, Status::Cancelled(_) | Status::NoShow(_)) {
                 continue;
             }
-            lists.arrivals.extend((check_in == day).then(|| Arc::clone(&booking)));
-            lists.departures.extend((check_out == day).then(|| Arc::clone(&booking)));
-            lists.in_house.extend((check_in..check_out).contains(&day).then_some(booking));
+            let stays = room_stays(&booking, today);
+            lists
+                .arrivals
+                .extend(stays.iter().any(|it| it.check_in == day).then(|| Arc::clone(&booking)));
+            lists
+                .departures
+                .extend(stays.iter().any(|it| it.check_out == day).then(|| Arc::clone(&booking)));
+            lists.in_house.extend(stays.iter().any(|it| it.contains(day)).then_some(booking));
         }
         lists
     }
@@ -123,6 +123,21 @@ impl App {
             self.reader().booking(id).filter(|it| it.terms.check_in == check_in)
         })
     }
+}
+
+/// The dates on which the rooms of a booking are occupied. Guests who are overdue have still to leave.
+fn room_stays(booking: &Booking, today: Night) -> Vec<Stay> {
+    let sold = booking.sold_stay();
+    let mut stays = booking.terms.stored_rooms().map_or(vec![sold], |rooms| {
+        let kept = rooms.iter().filter(|it| !it.is_given_up && it.check_in <= sold.check_out);
+        kept.map(|it| it.stay().within(sold)).collect()
+    });
+    for stay in &mut stays {
+        if booking.status == Status::CheckedIn && stay.check_out == sold.check_out {
+            stay.check_out = stay.check_out.max(today);
+        }
+    }
+    stays
 }
 
 fn has_words(app: &App, booking: &Booking, words: &Spoken, is_similar: bool) -> bool {

@@ -7,7 +7,7 @@ use holdfast_api_types::rate_plan::RatePlanBody;
 use holdfast_engine::catalogue::{RatePlan, RatePlanDraft};
 use holdfast_engine::command::{AddRatePlan, Along, ChangeRatePlan, RemoveRatePlan};
 use holdfast_engine::ids::{HotelIx, RatePlanId, RoomTypeId};
-use holdfast_engine::{Command, Idempotency, Verb};
+use holdfast_engine::{Command, Feature, Idempotency, Verb};
 
 use super::{check_version, ready};
 use crate::app::{App, Done, OnBehalfOf};
@@ -24,7 +24,11 @@ impl App {
             let found = self.reader().rate_plan_by_id(id.parse().ok()?)?;
             (self.reader().room_type(found.room_type)?.hotel == hotel).then_some(found.ix)
         };
-        Ok(body.check(parent)?)
+        let draft = body.check(parent)?;
+        if !draft.is_known_to(self.reader().rules()) {
+            self.require(Feature::Rooms)?;
+        }
+        Ok(draft)
     }
 }
 
@@ -66,7 +70,11 @@ impl OnBehalfOf<'_> {
         let change = || {
             let (found, room_type) = self.own_rate_plan(id)?;
             check_version(version, found.version)?;
-            let draft = self.app.check_rate_plan(room_type.hotel, body)?;
+            let mut draft = self.app.check_rate_plan(room_type.hotel, body)?;
+            // Older programs do not know the field.
+            if body.date_changes.is_none() {
+                draft.date_changes = found.draft.date_changes;
+            }
             let change =
                 ChangeRatePlan { rate_plan: found.ix, principal: self.acting(), version, draft };
             Ok::<_, Error>((change, room_type.id))

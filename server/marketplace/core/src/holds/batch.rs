@@ -105,7 +105,7 @@ impl HoldRequest {
     ) -> bool {
         let hold = self.hold;
         // Admission knows nothing about the rooms in a block.
-        let ticket = if hold.block.is_some() {
+        let ticket = if hold.block.is_some() || hold.overrides() {
             None
         } else {
             let admission = app.reader().admit(hold.hotel, hold.demand(), now);

@@ -47,12 +47,18 @@ impl OnBehalfOf<'_> {
         let reader = app.reader();
         let sale = draft.sale.clone().unless_usual(self.acting());
         if sale.is_some() && !self.acting().is_staff() {
-            return Err(Error::SaleByGuest);
+            return Err(if draft.sale.overrides {
+                Error::ExceptionByGuest
+            } else {
+                Error::SaleByGuest
+            });
         }
         if draft.sale.complimentary && self.principal.assignment.is_some() {
             return Err(Error::Permission(PermissionError::LimitedRole));
         }
         let hotel = self.holdable_hotel(draft)?;
+        let agreed = draft.lines.iter().filter_map(|line| line.agreed_total.as_ref());
+        self.check_exceptions(draft.sale.overrides, agreed, hotel.draft.currency)?;
         let expected_total = expected_in(draft.expected_total.as_ref(), hotel.draft.currency)?;
         let mut rate_plans = Vec::with_capacity(draft.lines.len());
         for (position, line) in draft.lines.iter().enumerate() {
@@ -60,7 +66,7 @@ impl OnBehalfOf<'_> {
             rate_plans.push(rate_plan_of(app, &hotel, line, position)?);
         }
         let sold_ms = stay::time_of_sale(reader, &hotel, self.acting(), draft.stay.check_in, now);
-        stay::check_dates(reader, &hotel, draft.stay, sold_ms)
+        stay::check_dates_of_sale(reader, &hotel, draft.stay, sold_ms, draft.sale.overrides)
             .map_err(|refused| Error::judged(refused, reader))?;
         // A text that is no id gets the log's answer to an unknown block.
         let unknown = || Error::judged(Code::NotFound.into(), reader);
@@ -161,6 +167,8 @@ pub(crate) fn hold_line(line: &LineDraft, rate_plan: &RatePlan) -> HoldLine {
         adults: line.adults,
         children: line.children.clone(),
         quote: None,
+        agreed_total: line.agreed_total.as_ref().map(|total| total.amount),
+        stay: None,
     }
 }
 
@@ -185,8 +193,9 @@ impl HoldRequest {
     /// each as soon as it has a ticket, or it would wait for itself until the deadline.
     pub async fn admit(&self, app: &App, key: Idempotency) -> Result<Option<Ticket>, Error> {
         let hold = &self.hold;
-        // The rooms available outside the block say nothing about those in the block.
-        if hold.block.is_some() {
+        // The rooms available outside the block say nothing about those in the block, and a closed
+        // night has none available.
+        if hold.block.is_some() || hold.overrides() {
             return Ok(None);
         }
         let must_wait = match app.reader().admit(hold.hotel, hold.demand(), app.now_ms()) {

@@ -31,6 +31,7 @@ const HOTEL: &[Operation] = &[
     GetHold,
     ListHotelBookings,
     GetBooking,
+    ListRooms,
     GetBookingHistory,
     ListOpenPayments,
     ListBookingReceipts,
@@ -41,8 +42,16 @@ const HOTEL: &[Operation] = &[
 const REPORTS: &[Operation] = &[GetDailyReport, GetPaceReport, GetSummaryReport, ListHotelReceipts];
 
 /// The desk's own work, for clerks.
-const DESK: &[Operation] =
-    &[CheckIn, CheckOut, ReportNoShow, UndoDeskStep, ConfirmTransfer, RecordPayment, RecordRefund];
+const DESK: &[Operation] = &[
+    CheckIn,
+    CheckOut,
+    ReportNoShow,
+    UndoDeskStep,
+    ResendConfirmation,
+    ConfirmTransfer,
+    RecordPayment,
+    RecordRefund,
+];
 
 /// From a hold to a booking. The waitlist is left out, because no quota counts its offers.
 const SALE: &[Operation] = &[
@@ -56,8 +65,17 @@ const SALE: &[Operation] = &[
 ];
 
 /// What one does with a booking of one's own.
-const BOOKING: &[Operation] =
-    &[GetBooking, ChangeBooking, CancelBooking, IssueReceipt, ListBookingReceipts, GetReceipt];
+const BOOKING: &[Operation] = &[
+    GetBooking,
+    ListRooms,
+    ChangeBooking,
+    CancelBooking,
+    ChangeRoom,
+    GiveUpRoom,
+    IssueReceipt,
+    ListBookingReceipts,
+    GetReceipt,
+];
 
 pub(super) fn check(operation: Operation, caller: &Principal) -> Result<(), PermissionError> {
     use PermissionError::{LimitedRole, NoAccount};
@@ -66,7 +84,9 @@ pub(super) fn check(operation: Operation, caller: &Principal) -> Result<(), Perm
         (Credential::BookingLink { may_change: true, .. }, _) => {
             (&[BOOKING, &[ListBookings]], NoAccount)
         }
-        (Credential::BookingLink { .. }, _) => (&[&[GetBooking, ListBookings]], NoAccount),
+        (Credential::BookingLink { .. }, _) => {
+            (&[&[GetBooking, ListRooms, ListBookings]], NoAccount)
+        }
         (_, None) => return Ok(()),
         // These are about the user's own account.
         _ if ["/v1/me", "/v1/auth/"].iter().any(|it| operation.path().starts_with(it)) => {

@@ -75,6 +75,9 @@ operations! {
         GetBooking: GET "/v1/bookings/{id}", SignedIn, [BookingsRead];
         ChangeBooking: PATCH "/v1/bookings/{id}", SignedIn, [BookingsWrite], WhileSuspended;
         CancelBooking: DELETE "/v1/bookings/{id}", SignedIn, [BookingsWrite], WhileSuspended;
+        ListRooms: GET "/v1/bookings/{id}/rooms", SignedIn, [BookingsRead];
+        ChangeRoom: PATCH "/v1/bookings/{id}/rooms/{number}", SignedIn, [BookingsWrite], WhileSuspended;
+        GiveUpRoom: DELETE "/v1/bookings/{id}/rooms/{number}", SignedIn, [BookingsWrite], WhileSuspended;
     }
     "partners" {
         CreateHotel: POST "/v1/hotels", Partners, [CatalogueWrite];
@@ -118,6 +121,7 @@ operations! {
         CheckOut: POST "/v1/bookings/{id}/check-out", Managers, [BookingsWrite], WhileSuspended;
         ReportNoShow: POST "/v1/bookings/{id}/no-show", Managers, [BookingsWrite], WhileSuspended;
         UndoDeskStep: POST "/v1/bookings/{id}/undo", Managers, [BookingsWrite], WhileSuspended;
+        ResendConfirmation: POST "/v1/bookings/{id}/confirmation", Managers, [BookingsWrite], WhileSuspended;
         EraseGuest: DELETE "/v1/bookings/{id}/guest", Managers, [BookingsWrite], WhileSuspended;
         GetPaymentSettings: GET "/v1/hotels/{id}/payment-settings", Managers, [];
         SetPaymentSettings: PUT "/v1/hotels/{id}/payment-settings", Managers, [], OwnersOnly;

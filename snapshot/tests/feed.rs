@@ -6,7 +6,8 @@ use std::collections::BTreeSet;
 use holdfast_engine::booking::cause::{Cause, Initiator, Reason};
 use holdfast_engine::booking::ledger;
 use holdfast_engine::catalogue::{
-    Adjustment, ChildCharge, Deposit, HotelStatus, MealPlan, OccupancyPrice, Penalty, Text,
+    Adjustment, ChildCharge, DateChanges, Deposit, HotelStatus, MealPlan, OccupancyPrice, Penalty,
+    Text,
 };
 use holdfast_engine::civil::LogTimeMs;
 use holdfast_engine::command::{Act, Along, Cancel, Decide, Pay, RecordStep, SetVersion, Transact};
@@ -22,8 +23,8 @@ use holdfast_engine::{Batch, Command, Event, Night, Principal, Verb, Versioned, 
 use holdfast_snapshot::feed::record::{
     AgeBand, Block, Booking, BookingStatus, Changed, CutOff, Decision, Derivation, Held, Hold,
     Hotel, Lapsed, Line, Noted, Occupancy, Opaque, Oversubscribed, Paid, Partner, Payment, Promo,
-    RatePlan, Retired, RoomType, Rooms, Sealed, Settlement, Taken, Taxes, Terms, Tier, Values,
-    Waiting, Wish, Written,
+    RatePlan, Retired, RoomType, Rooms, Sale, Sealed, Settlement, Taken, Taxes, Terms, Tier,
+    Values, Waiting, Wish, Written,
 };
 use holdfast_snapshot::feed::{Applied, By, Change, Kind, PublicIds, Role, What, frames};
 
@@ -105,6 +106,7 @@ fn rate_plan() -> RatePlan {
         base_occupancy: Some(2),
         occupancies: vec![Occupancy { adults: 1, price: OccupancyPrice::Fixed(Amount(7)) }],
         extra_adult: Some(Amount(8)),
+        date_changes: DateChanges::Always,
         derived_from: Some(Derivation {
             parent: RatePlanId(6),
             by: Adjustment::Absolute(Amount(-5)),
@@ -154,6 +156,10 @@ fn terms() -> Terms {
             rate_plan: PLAN,
             rooms: 1,
             adults: 2,
+            check_in: None,
+            check_out: None,
+            room_numbers: Vec::new(),
+            agreed_price: false,
             children: vec![4, 11],
             total: Amount(235_400),
             nightly: vec![Amount(117_700), Amount(117_700)],
@@ -409,13 +415,54 @@ fn written(what: What) -> String {
     hex(&bytes)
 }
 
+fn decided(initiator: Initiator, waived: Amount, reason: Option<String>) -> Decision {
+    Decision {
+        initiator,
+        waived,
+        override_restrictions: false,
+        agreed_price: false,
+        free_upgrade: false,
+        reason,
+    }
+}
+
+#[test]
+fn the_bytes_of_tagged_fields_never_change() {
+    let mut after = booking(BookingStatus::CheckedIn);
+    after.decision = Some(Decision {
+        override_restrictions: true,
+        agreed_price: true,
+        free_upgrade: true,
+        ..decided(Initiator::Hotel, Amount(9), None)
+    });
+    after.terms.sale =
+        Some(Sale { channel: "a".to_owned(), override_restrictions: true, complimentary: false });
+    let line = &mut after.terms.lines[0];
+    line.check_in = Some(Night(7));
+    line.check_out = Some(Night(9));
+    line.room_numbers = vec![3];
+    line.agreed_price = true;
+    let bytes = written(What::BookingChanged(Changed { after, before: None }.into()));
+    // The decision, the sale and the line, each with the fields around its tagged ones.
+    for golden in [
+        "0900000000000000 8101 8201 8301 00",
+        "0100000061 8101 00",
+        "02 81010700 82010900 83010000000300 8401 02000000040b",
+    ] {
+        assert!(bytes.contains(&golden.replace(' ', "")), "{golden} is not in {bytes}");
+    }
+    let after = RatePlan { date_changes: DateChanges::WhileFree, ..rate_plan() };
+    let bytes = written(What::RatePlanAdded(Changed { after, before: None }.into()));
+    assert!(bytes.contains(&["0800000000000000", "8101", "0106"].concat()), "{bytes}");
+}
+
 #[test]
 fn the_bytes_of_decisions_and_corrections_never_change() {
     let reason = Some("a".to_owned());
     for (initiator, tag) in
         [(Initiator::Guest, "00"), (Initiator::Hotel, "01"), (Initiator::Marketplace, "02")]
     {
-        let decision = Some(Decision { initiator, waived: Amount(9), reason: reason.clone() });
+        let decision = Some(decided(initiator, Amount(9), reason.clone()));
         let after = Booking { decision, ..booking(BookingStatus::CheckedIn) };
         let bytes = written(What::BookingChanged(Changed { after, before: None }.into()));
         // The version, the mark, the initiator, what was waived, the reason, and the status.
@@ -469,8 +516,8 @@ fn a_change_has_the_reasons_of_staff_and_never_those_of_a_guest() {
     }
     let waived = Amount(world::NIGHT_TOTAL);
     let expected = [
-        Decision { initiator: Initiator::Hotel, waived, reason: Some("Flood".to_owned()) },
-        Decision { initiator: Initiator::Guest, waived: Amount::ZERO, reason: None },
+        decided(Initiator::Hotel, waived, Some("Flood".to_owned())),
+        decided(Initiator::Guest, Amount::ZERO, None),
     ];
     assert_eq!(decisions, expected);
     assert_eq!(steps, [("Noise".to_owned(), None), ("Noise".to_owned(), Some(0))]);

@@ -6,7 +6,8 @@
 
 use holdfast_engine::Night;
 use holdfast_engine::catalogue::{
-    Adjustment, ChildCharge, Deposit, HotelStatus, MealPlan, OccupancyPrice, Penalty, Text,
+    Adjustment, ChildCharge, DateChanges, Deposit, HotelStatus, MealPlan, OccupancyPrice, Penalty,
+    Text,
 };
 use holdfast_engine::civil::LogTimeMs;
 use holdfast_engine::ids::{
@@ -269,6 +270,33 @@ impl<T: Field> Field for Vec<T> {
     }
 }
 
+/// The byte of tag 0.
+const FIRST_TAG: u8 = 128;
+
+/// A field with its default is left out, so a record without it keeps its released bytes.
+pub(super) fn put_tagged<T: Field + Default + PartialEq>(tag: u8, value: &T, out: &mut Vec<u8>) {
+    if *value != T::default() {
+        out.push(FIRST_TAG + tag);
+        value.put(out);
+    }
+}
+
+pub(super) fn take_tagged<T: Field + Default + PartialEq>(
+    tag: u8,
+    from: &mut Fields<'_>,
+) -> Result<T, Malformed> {
+    if from.0.first() != Some(&(FIRST_TAG + tag)) {
+        return Ok(T::default());
+    }
+    u8::take(from)?;
+    let value = T::take(from)?;
+    if value == T::default() { Err(Malformed) } else { Ok(value) }
+}
+
+pub(super) fn show_tagged<T: Field + Default + PartialEq>(value: &T) -> Option<Value> {
+    (*value != T::default()).then(|| value.show())
+}
+
 /// Sealed bytes.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Opaque(pub Vec<u8>);
@@ -353,6 +381,10 @@ choices!(MealPlan {
     HalfBoard = 2, "half_board";
     FullBoard = 3, "full_board";
     AllInclusive = 4, "all_inclusive";
+});
+choices!(DateChanges {
+    Always = 0, "always";
+    WhileFree = 1, "while_free";
 });
 choices!(ChildCharge {
     Free = 0, "free";

@@ -108,6 +108,9 @@ impl PublicIds {
             Event::BookingChanged(booking) => {
                 let what = match booking.status {
                     booking::Status::Confirmed => What::BookingChanged,
+                    booking::Status::CheckedIn if is_change_in_house(booking, before) => {
+                        What::BookingChanged
+                    }
                     booking::Status::CheckedIn => What::BookingCheckedIn,
                     booking::Status::CheckedOut(_) => What::BookingCheckedOut,
                     booking::Status::Cancelled(_) => What::BookingCancelled,
@@ -157,12 +160,18 @@ impl PublicIds {
 
     fn terms(&mut self, terms: &Terms, nightly: bool) -> Result<TermsRecord, Unknown> {
         let mut lines = Vec::with_capacity(terms.lines.len());
-        for line in &terms.lines {
+        let mut numbers = unusual_numbers(terms).unwrap_or_default().into_iter();
+        for (stay, line) in terms.dated_lines() {
+            let has_own_dates = stay != terms.stay();
             lines.push(Line {
                 room_type: self.room_type(line.room_type).ok_or(Unknown)?.0,
                 rate_plan: self.rate_plan(line.rate_plan).ok_or(Unknown)?,
                 rooms: line.quantity,
                 adults: line.adults,
+                check_in: has_own_dates.then_some(stay.check_in),
+                check_out: has_own_dates.then_some(stay.check_out),
+                room_numbers: numbers.next().unwrap_or_default(),
+                agreed_price: line.is_agreed,
                 children: line.children.to_vec(),
                 total: line.total(),
                 nightly: if nightly { line.nightly_total() } else { Vec::new() },
@@ -184,6 +193,7 @@ impl PublicIds {
             promo,
             sale: terms.sale().map(|sale| Sale {
                 channel: terms.channel().to_owned(),
+                override_restrictions: sale.overrides,
                 complimentary: sale.complimentary,
             }),
         })
@@ -308,6 +318,21 @@ fn is_consequence(event: &Event) -> bool {
     }
 }
 
+/// Before [`holdfast_engine::Feature::Rooms`], such a change is named like a check-in. The live state
+/// may be ahead, so the booking has to tell: only that feature stores rooms or meals.
+fn is_change_in_house(after: &booking::Booking, before: Option<&Before>) -> bool {
+    let terms = &after.terms;
+    (terms.stored_rooms().is_some() || terms.lines.iter().any(|line| line.meals.is_some()))
+        && matches!(before, Some(Before::Booking(it)) if it.status == booking::Status::CheckedIn)
+}
+
+/// The numbers of each line's rooms, unless they count from 1 in the order of the lines.
+fn unusual_numbers(terms: &Terms) -> Option<Vec<Vec<u16>>> {
+    let numbers = terms.stored_rooms().map(|_| terms.room_numbers())?;
+    let is_usual = numbers.iter().flatten().zip(1_u16..).all(|(number, usual)| *number == usual);
+    (!is_usual).then_some(numbers)
+}
+
 fn by(command: &Command) -> By {
     let principal = match &command.verb {
         // A partner's first request adds it.
@@ -348,7 +373,14 @@ fn decision(booking: &booking::Booking) -> Option<Decision> {
         // A guest's own words are personal data.
         Reason::None | Reason::Guest(_) => None,
     };
-    Some(Decision { initiator: decision.initiator, waived: decision.waived, reason })
+    Some(Decision {
+        initiator: decision.initiator,
+        waived: decision.waived,
+        override_restrictions: decision.overrides,
+        agreed_price: decision.agrees_price,
+        free_upgrade: decision.is_free_upgrade,
+        reason,
+    })
 }
 
 fn status(status: booking::Status) -> BookingStatus {

@@ -2,11 +2,15 @@
 //!
 //! The fields are written in the order in which they stand here. **Invariant**: within a version of
 //! the format no field is changed, moved or removed; kinds are only added, each with a new tag.
+//!
+//! A released record gains a field as `name: Type = tag`, before a field whose first byte is below
+//! 128. It must have its default, which takes no bytes, until the log has the field's feature.
 
 use holdfast_engine::Night;
 use holdfast_engine::booking::cause::Initiator;
 use holdfast_engine::catalogue::{
-    Adjustment, ChildCharge, Deposit, HotelStatus, MealPlan, OccupancyPrice, Penalty, Text,
+    Adjustment, ChildCharge, DateChanges, Deposit, HotelStatus, MealPlan, OccupancyPrice, Penalty,
+    Text,
 };
 use holdfast_engine::civil::LogTimeMs;
 use holdfast_engine::ids::{
@@ -17,12 +21,36 @@ use holdfast_engine::quote::Discount;
 
 use super::change::Owner;
 pub use super::fields::Opaque;
-use super::fields::{Field, Value, choices};
+use super::fields::{Field, Value, choices, put_tagged, show_tagged, take_tagged};
 use crate::Malformed;
 use crate::format::Fields;
 
+/// Writes, reads or shows a field, with or without a tag.
+macro_rules! field {
+    (put $value:expr, $out:ident) => {
+        $value.put($out)
+    };
+    (put $value:expr, $out:ident, $tag:literal) => {
+        put_tagged($tag, &$value, $out)
+    };
+    (take $from:ident) => {
+        Field::take($from)
+    };
+    (take $from:ident, $tag:literal) => {
+        take_tagged($tag, $from)
+    };
+    (show $value:expr) => {
+        Some($value.show())
+    };
+    (show $value:expr, $tag:literal) => {
+        show_tagged(&$value)
+    };
+}
+
 macro_rules! records {
-    ($($(#[$doc:meta])* $name:ident { $($(#[$of:meta])* $field:ident: $type:ty,)* })*) => {$(
+    ($($(#[$doc:meta])* $name:ident {
+        $($(#[$of:meta])* $field:ident: $type:ty $(= $tag:literal)?,)*
+    })*) => {$(
         $(#[$doc])*
         #[derive(Debug, Clone, PartialEq, Eq)]
         pub struct $name {
@@ -32,16 +60,19 @@ macro_rules! records {
         impl Field for $name {
             #[inline]
             fn put(&self, out: &mut Vec<u8>) {
-                $(self.$field.put(out);)*
+                $(field!(put self.$field, out $(, $tag)?);)*
             }
 
             #[inline]
             fn take(from: &mut Fields<'_>) -> Result<Self, Malformed> {
-                Ok(Self { $($field: Field::take(from)?,)* })
+                Ok(Self { $($field: field!(take from $(, $tag)?)?,)* })
             }
 
             fn show(&self) -> Value {
-                Value::Record(vec![$((stringify!($field), self.$field.show()),)*])
+                let all = [$((stringify!($field), field!(show self.$field $(, $tag)?)),)*];
+                let mut shown = Vec::with_capacity(all.len());
+                shown.extend(all.into_iter().filter_map(|(name, value)| Some((name, value?))));
+                Value::Record(shown)
             }
         }
     )*};
@@ -160,6 +191,7 @@ records! {
         base_occupancy: Option<u8>,
         occupancies: Vec<Occupancy>,
         extra_adult: Option<Amount>,
+        date_changes: DateChanges = 1,
         derived_from: Option<Derivation>,
     }
 
@@ -247,6 +279,7 @@ records! {
     /// How a stay was sold.
     Sale {
         channel: String,
+        override_restrictions: bool = 1,
         complimentary: bool,
     }
 
@@ -256,6 +289,12 @@ records! {
         rooms: u16,
         /// In each room.
         adults: u8,
+        /// Both dates, if either differs from the booking's.
+        check_in: Option<Night> = 1,
+        check_out: Option<Night> = 2,
+        /// Empty while the booking's rooms count from 1 in the order of its lines.
+        room_numbers: Vec<u16> = 3,
+        agreed_price: bool = 4,
         /// Ages, in each room.
         children: Vec<u8>,
         /// For all rooms of the line.
@@ -298,6 +337,9 @@ records! {
         initiator: Initiator,
         /// What the policy would have cost beyond the fee.
         waived: Amount,
+        override_restrictions: bool = 1,
+        agreed_price: bool = 2,
+        free_upgrade: bool = 3,
         /// That of a hotel or an admin. A guest's own words are never here.
         reason: Option<String>,
     }

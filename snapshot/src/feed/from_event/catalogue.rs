@@ -134,6 +134,7 @@ impl PublicIds {
             base_occupancy: draft.occupancy.base,
             occupancies: draft.occupancy.prices.iter().map(occupancy).collect(),
             extra_adult: draft.occupancy.extra_adult,
+            date_changes: draft.date_changes,
             derived_from,
         })
     }

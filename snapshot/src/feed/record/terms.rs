@@ -6,6 +6,7 @@
 use holdfast_engine::Night;
 use holdfast_engine::ids::{BlockId, HoldId, WaitId};
 use holdfast_engine::money::{Amount, Currency};
+use holdfast_engine::stay::Stay;
 
 use super::super::change::{Owner, Role};
 use super::super::fields::{Field, Value};
@@ -33,7 +34,7 @@ pub struct Terms {
     pub block: Option<BlockId>,
     pub waitlist: Option<WaitId>,
     pub promo: Option<Taken>,
-    /// `None` if it is paid, and came through its owner's usual channel.
+    /// `None` if it is paid, overrides nothing, and came through its owner's usual channel.
     pub sale: Option<Sale>,
 }
 
@@ -48,6 +49,15 @@ impl Terms {
             Role::System | Role::Partner | Role::Admin => holdfast_engine::Principal::Partner(id),
         });
         self.sale.as_ref().map_or(usual, |sale| &sale.channel)
+    }
+
+    /// The nights of one of its lines.
+    #[must_use]
+    pub fn stay_of(&self, line: &Line) -> Stay {
+        Stay {
+            check_in: line.check_in.unwrap_or(self.check_in),
+            check_out: line.check_out.unwrap_or(self.check_out),
+        }
     }
 
     /// Whether it is free of charge.
@@ -77,12 +87,16 @@ macro_rules! form {
             }
 
             fn show(&self) -> Value {
-                Value::Record(vec![
+                let mut shown = vec![
                     $((stringify!($field), self.$field.show()),)*
                     ("promo", self.promo.show()),
                     ("channel", Value::Text(self.channel().to_owned())),
                     ("complimentary", self.is_complimentary().show()),
-                ])
+                ];
+                if self.sale.as_ref().is_some_and(|sale| sale.override_restrictions) {
+                    shown.push(("override_restrictions", Value::Flag(true)));
+                }
+                Value::Record(shown)
             }
         }
     };

@@ -13,8 +13,7 @@ pub fn touches(what: &What, room_type: RoomTypeId, night: Night) -> bool {
         (from..to).contains(&night) && rooms.iter().any(|it| it.room_type == room_type)
     };
     let stays = |terms: &Terms| {
-        (terms.check_in..terms.check_out).contains(&night)
-            && terms.lines.iter().any(|line| line.room_type == room_type)
+        terms.lines.iter().any(|it| it.room_type == room_type && terms.stay_of(it).contains(night))
     };
     match what {
         What::InventoryChanged(it) => it.room_type == room_type && writes(it, night),

@@ -96,6 +96,7 @@ impl<'a> Side<'a> {
             }
             ("vat_covers", _) => fields::label(ctx, text),
             ("deposit", "whole") => ctx.t("The whole total").to_owned(),
+            ("date_changes", "while_free") => ctx.t("Only while cancelling is free").to_owned(),
             (_, "lifted") => ctx.t("No limit").to_owned(),
             _ if text.len() == "2027-04-13".len() => ctx.date(text),
             _ => name_of(ctx, text),

@@ -37,6 +37,15 @@ pub struct BookedRooms {
     rate_plan_id: String,
     quantity: u16,
     total: Money,
+    /// With `check_out`, only if the dates of these rooms differ from the booking's.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    check_in: Option<String>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    check_out: Option<String>,
+    /// Left out while the booking's rooms count from 1 in the order of its lines. A room whose
+    /// guests move is on several lines.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    room_numbers: Option<Vec<u16>>,
 }
 
 /// A hold.
@@ -102,6 +111,9 @@ impl From<&Booking> for BookingEvent {
             rate_plan_id: line.rate_plan.to_string(),
             quantity: line.rooms,
             total: money(line.total),
+            check_in: line.check_in.map(|night| night.to_string()),
+            check_out: line.check_out.map(|night| night.to_string()),
+            room_numbers: (!line.room_numbers.is_empty()).then(|| line.room_numbers.clone()),
         });
         Self {
             id: booking.id.to_string(),

@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use holdfast_workbooks::{XLSX, to_text};
 
 use crate::guest::cards::amount;
+use crate::guest::room_records::book_and_change;
 use crate::guest::test_node::{Caller, TestNode};
 use crate::guest::walk_ins::walk_in;
 
@@ -89,5 +90,20 @@ async fn the_file_of_each_report_has_exact_figures_in_all_its_columns() {
             assert!(rows[0].values().all(|cell| !cell.is_empty()), "{rows:?}");
         }
     }
+    app.close().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn guests_who_move_count_once_and_a_room_that_was_given_up_not_at_all() {
+    let app = TestNode::open().await;
+    let hotel = app.hotel("Moved", (2, 5), |_| {}).await;
+    book_and_change(&app, &hotel).await;
+    let path = format!("/v1/hotels/{}/bookings?limit=1", hotel.id);
+    let rows = download(&app.partner("chain"), &path, "csv").await;
+    assert_eq!(cells(&rows[0], "rooms adults room_guests"), "2|4|Boon; Chai");
+    assert_eq!(
+        rows[0]["room_types"],
+        "2 × Room 0 (2027-02-01/2027-02-03); 1 × Room 1 (2027-02-03/2027-02-04)"
+    );
     app.close().await;
 }

@@ -38,7 +38,10 @@ impl Marketplace {
         let mut receipts = Vec::new();
         for booking in found.bookings.values().rev() {
             let hotel = app.hotel_of(&booking.terms)?;
-            bookings.push(show_booking(app, &hotel, booking));
+            let mut view = show_booking(app, &hotel, booking);
+            // By number, because the lines lack the rooms that were given up.
+            view.room_guests = app.personal_of(booking).and_then(|it| it.extras.room_guests);
+            bookings.push(view);
             let own = Receipts { app, caller }.readable_of(booking.id)?;
             receipts.extend(own.into_iter().rev().take(EXPORT_ITEMS_MAX - receipts.len()));
         }

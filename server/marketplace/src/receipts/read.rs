@@ -143,8 +143,9 @@ impl Receipts<'_> {
             Money::new(share::total(parts).saturating_sub(share::vat(parts)), receipt.currency)
         };
         let (check_in, check_out) = receipt.nights;
-        let nights = check_out.0.saturating_sub(check_in.0);
-        let item = |Item { rooms, amount }: &Item| {
+        let all_nights = check_out.0.saturating_sub(check_in.0);
+        let item = |Item { nights, rooms, amount }: &Item| {
+            let nights = nights.unwrap_or(all_nights);
             let count = rooms.as_ref().map(|(count, _)| *count);
             let units = count.filter(|_| credit.is_none());
             let units = units.map(|count| i64::from(count) * i64::from(nights));

@@ -37,15 +37,17 @@ pub fn next(reader: &Reader, booking: &Booking, stated: &[Parts]) -> Option<Shar
     let charged = divide(account.price, &stay)?;
     let parts = rest(&charged, staying(booking), stated)?;
     if let Some(purpose) = fee {
-        return Some(Share { purpose, items: vec![Item { rooms: None, amount: parts[0] }], parts });
+        let items = vec![Item { nights: None, rooms: None, amount: parts[0] }];
+        return Some(Share { purpose, items, parts });
     }
-    let lines = terms.lines.iter().map(|line| {
+    let lines = terms.dated_lines().map(|(dates, line)| {
         let name = reader.room_type(line.room_type).map(|it| it.draft.name.clone());
         let amount = line.quote.room.saturating_mul(line.quantity.into());
-        Item { rooms: Some((line.quantity, name.unwrap_or_default())), amount }
+        let nights = (dates != terms.stay()).then(|| dates.nights());
+        Item { nights, rooms: Some((line.quantity, name.unwrap_or_default())), amount }
     });
-    // For nights that a change has removed.
-    let retained = Item { rooms: None, amount: charged[0].saturating_sub(stay[0]) };
+    // For rooms and nights that a change has removed.
+    let retained = Item { nights: None, rooms: None, amount: charged[0].saturating_sub(stay[0]) };
     let items = lines.chain(Some(retained).filter(|it| it.amount.0 > 0)).collect();
     let is_whole = total(&parts) >= account.price.saturating_sub(account.goodwill);
     let purpose = if is_whole { Purpose::Stay } else { Purpose::PartOfStay };

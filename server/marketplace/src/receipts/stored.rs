@@ -43,12 +43,16 @@ pub struct Receipt {
 }
 
 /// Rooms of one type; without them, a fee.
-#[derive(Debug, Clone, PartialEq, Eq, Encode, Decode)]
+#[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Item {
+    /// `None` if the rooms have all nights of the receipt.
+    pub nights: Option<u16>,
     /// Their number, and the name of their type.
     pub rooms: Option<(u16, Text)>,
     pub amount: Amount,
 }
+
+holdfast_engine::stored!(Item {} tagged { 1 => nights } { rooms, amount });
 
 #[derive(Debug, Clone, Copy, Encode, Decode)]
 pub struct Voided {

@@ -65,23 +65,31 @@ pub fn bookings(
 
 /// The columns that sum up a booking's lines.
 fn rooms(app: &App, booking: &Booking, names: &[String], language: Language) -> Value {
-    let lines = || booking.terms.lines.iter();
-    let room_types = lines().filter_map(|line| {
+    let terms = &booking.terms;
+    let room_types = terms.dated_lines().filter_map(|(stay, line)| {
         let room_type = app.reader().room_type(line.room_type)?;
-        Some(format!("{} × {}", line.quantity, language.of(&room_type.draft.name)))
+        let rooms = format!("{} × {}", line.quantity, language.of(&room_type.draft.name));
+        if stay == terms.stay() {
+            return Some(rooms);
+        }
+        Some(format!("{rooms} ({}/{})", stay.check_in, stay.check_out))
     });
-    let meal_plans = lines().filter_map(|line| {
-        let plan = MealPlan::from(app.reader().rate_plan(line.rate_plan)?.draft.meal_plan);
+    let meal_plans = terms.lines.iter().filter_map(|line| {
+        let of_plan = || app.reader().rate_plan(line.rate_plan).map(|it| it.draft.meal_plan);
+        let plan = MealPlan::from(line.meals.or_else(of_plan)?);
         Some(json!(plan).as_str()?.to_owned())
     });
+    // Guests who move are on several lines.
+    let all = terms.numbered_rooms();
+    let kept = || all.iter().filter(|rooms| !rooms.is_given_up);
     json!({
         "room_guests": names.join("; "),
         "room_types": room_types.collect::<Vec<_>>().join("; "),
         "meal_plans": meal_plans.collect::<Vec<_>>().join("; "),
-        "nights": booking.terms.nights(),
-        "rooms": booking.terms.rooms(),
-        "adults": lines().map(|it| u32::from(it.quantity) * u32::from(it.adults)).sum::<u32>(),
-        "children": lines().map(|it| usize::from(it.quantity) * it.children.len()).sum::<usize>(),
+        "nights": terms.nights(),
+        "rooms": terms.rooms(),
+        "adults": kept().map(|it| u32::from(it.count()) * u32::from(it.adults)).sum::<u32>(),
+        "children": kept().map(|it| usize::from(it.count()) * it.children.len()).sum::<usize>(),
     })
 }
 

@@ -19,6 +19,8 @@ pub mod page;
 mod payments;
 mod queue;
 mod refusal;
+mod resend;
+mod rooms;
 mod sender;
 mod ses;
 pub mod settings;
@@ -35,6 +37,7 @@ use tokio::time::sleep;
 
 use self::limits::MAILS_LOOK_EVERY;
 pub(crate) use self::queue::queue_account_mail;
+pub use self::resend::resend_confirmation;
 use self::ses::Ses;
 pub use self::settings::Settings;
 use self::tls::Tls;

@@ -15,7 +15,9 @@ use holdfast_testkit::smtp::Smtp;
 use http::Method;
 use serde_json::{Value, json};
 
+use crate::guest::room_records::book_and_change;
 use crate::guest::test_node::{Answer, Hotel, TestNode, booking};
+use crate::guest::walk_ins::walk_in;
 
 const DEAD: &str = "/v1/admin/dead-letters";
 
@@ -336,5 +338,53 @@ async fn neither_changes_nor_retries_send_any_number_of_mails_to_an_address() {
     drop(smtp);
     owner.post("/v1/partner/invitations", "k", &invited).await.expect(201);
     assert_eq!(waiting(&app), 0);
+    app.close().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "ci: needs Python and Node.js"]
+async fn the_owner_is_told_of_a_free_upgrade_with_each_room_that_is_left() {
+    let (app, mut smtp) = open().await;
+    add_owner(&app, &mut smtp, "o@example.com").await;
+    let hotel = app.hotel("Sea", (2, 5), |_| {}).await;
+    book_and_change(&app, &hotel).await;
+    // The invitation, the approval, the booking and three changes, in any order.
+    smtp.mail("o@example.com", 6).await;
+    let mails = smtp.with("to", "o@example.com");
+    let mail = mails.iter().find(|it| it["subject"].as_str().unwrap().starts_with("Free upgrade"));
+    let text = mail.unwrap()["text"].as_str().unwrap();
+    for row in [
+        "Room 2: Boon · 1 × Room 0 (Rate) · 2 adults per room · Room only",
+        "Room 3: Chai · 1 × Room 1 (Rate)",
+        "Wed 3 February 2027 – Thu 4 February 2027",
+    ] {
+        assert!(text.contains(row), "{row} is not in {text}");
+    }
+    assert!(!text.contains("Anong"), "{text}");
+    app.close().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "ci: needs Python and Node.js"]
+async fn staff_send_the_confirmation_of_an_active_booking_again_a_few_times_an_hour() {
+    let (app, mut smtp) = open().await;
+    let hotel = app.hotel("Sea", (1, 5), |_| {}).await;
+    let booked = book(&app, &hotel, "ann@example.com", "en").await.location();
+    let path = format!("{booked}/confirmation");
+    let desk = app.partner("chain");
+    let empty = json!({});
+    app.partner("rival").post_once(&path, &empty).await.refuses(404, "booking.not_found");
+    for count in 1..=usize::from(MAILS_PER_HOUR_MAX) {
+        desk.post(&path, &count.to_string(), &empty).await.expect(204);
+        says(&smtp.mail("ann@example.com", 1 + count).await, &["Booking confirmed"]);
+    }
+    assert!(desk.post(&path, "1", &empty).await.expect(204).is_replayed());
+    desk.post_once(&path, &empty).await.refuses(429, "auth.too_often");
+    app.guest("ann").delete(&booked).await.expect(200);
+    desk.post_once(&path, &empty).await.refuses(409, "booking.state");
+
+    let stay = hotel.hold("2027-01-10", "2027-01-11", 1);
+    let without_address = desk.books_with(&stay, &walk_in("Bob")).await.expect(201).location();
+    desk.post_once(&format!("{without_address}/confirmation"), &empty).await.expect(422);
     app.close().await;
 }

@@ -55,7 +55,7 @@ impl Mailer {
             Content::Payment { .. } | Content::Step { .. } | Content::Note { .. } => "payment",
             Content::PriceFall { .. } => "price_fall",
             Content::Booking { event: Event::Confirmed, .. } => "booking_confirmed",
-            Content::Booking { event: Event::Changed, .. } => "booking_changed",
+            Content::Booking { event: Event::Changed | Event::Upgraded, .. } => "booking_changed",
             Content::Booking { event: Event::Cancelled, .. } => "booking_cancelled",
             Content::Booking { event: Event::NoShow, .. } => "booking_no_show",
         };

@@ -80,6 +80,8 @@ pub enum Event {
     Changed,
     Cancelled,
     NoShow,
+    /// A change with a free upgrade, to an owner. Only [`holdfast_engine::Feature::Rooms`] makes one.
+    Upgraded,
 }
 
 /// Why a mail was not taken.
@@ -150,7 +152,7 @@ impl Content {
             Self::Step { .. }
                 | Self::Note { .. }
                 | Self::Decision { .. }
-                | Self::Booking { event: Event::NoShow, .. }
+                | Self::Booking { event: Event::NoShow | Event::Upgraded, .. }
         )
     }
 }

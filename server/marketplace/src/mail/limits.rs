@@ -5,6 +5,9 @@ use std::time::Duration;
 /// Changes of one booking that are mailed, because a guest can name any address.
 pub const MAILED_CHANGES_MAX: u32 = 10;
 
+/// Rows about rooms in one mail.
+pub const MAILED_ROOM_ROWS_MAX: usize = 100;
+
 /// Days before check-in from which a guest gets the pre-arrival mail.
 pub const ARRIVAL_MAILED_DAYS: u16 = 3;
 

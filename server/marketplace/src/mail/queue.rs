@@ -175,6 +175,16 @@ impl Mailer {
         }
         let (id, event) = match what {
             What::BookingConfirmed(it) => (it.after.id, Event::Confirmed),
+            // The owners learn of each one, however often the booking has changed.
+            What::BookingChanged(it) if is_free_upgrade(&it.after) => {
+                let letter = |event, owner| Content::Booking { id: it.after.id, event, owner };
+                let to_guest = is_mailed_change(it).then(|| letter(Event::Changed, None));
+                let owners = self.owners(hotel).into_iter();
+                return owners
+                    .map(|owner| letter(Event::Upgraded, owner))
+                    .chain(to_guest)
+                    .collect();
+            }
             What::BookingChanged(it) | What::BookingCheckedIn(it) if is_mailed_change(it) => {
                 (it.after.id, Event::Changed)
             }
@@ -198,7 +208,12 @@ impl Mailer {
     }
 }
 
-/// The feed names a change by the status after it, so one during the stay looks like a check-in.
+fn is_free_upgrade(booking: &Booking) -> bool {
+    booking.decision.as_ref().is_some_and(|decision| decision.free_upgrade)
+}
+
+/// The feed names an undone check-in like a change and, before [`Feature::Rooms`], a change during
+/// the stay like a check-in.
 fn is_mailed_change(Changed { after, before }: &Changed<Booking>) -> bool {
     let is_checked_in = |booking: &Booking| matches!(booking.status, BookingStatus::CheckedIn);
     let is_check_in_or_undo = is_checked_in(after) != before.as_ref().is_some_and(is_checked_in);

@@ -4,12 +4,12 @@
 //! is sent; nothing is calculated here.
 
 use holdfast_api_types::booking::BookingView;
+use holdfast_api_types::booking::extras::Extras;
 use holdfast_api_types::cause::Initiator;
 use holdfast_api_types::contact::Contact;
 use holdfast_api_types::hold::Names;
 use holdfast_api_types::instant::Local;
 use holdfast_api_types::language::Language;
-use holdfast_api_types::message;
 use holdfast_api_types::money::Money;
 use holdfast_engine::booking::Booking;
 use holdfast_engine::catalogue::Hotel;
@@ -20,7 +20,7 @@ use super::calendar::Stay;
 use super::letter::Event;
 use super::page::{Page, Section};
 use super::words::Words;
-use super::{Mailer, account};
+use super::{Mailer, account, rooms};
 use crate::bookings::view::booking_view;
 
 impl Mailer {
@@ -38,7 +38,7 @@ impl Mailer {
         let view = booking_view(&booking, None, self.app.reason_of(&booking), &names);
         // The mail about its end says all that is still true.
         let has_ended = view.cancellation.is_some() || view.no_show.is_some();
-        if has_ended && matches!(event, Event::Confirmed | Event::Changed) {
+        if has_ended && matches!(event, Event::Confirmed | Event::Changed | Event::Upgraded) {
             return None;
         }
         // It was undone before this mail was sent.
@@ -48,12 +48,10 @@ impl Mailer {
         let (to, words) = owner.map_or_else(|| self.guest_of(&booking), |id| self.recipient(id))?;
         let (title, text) = heading(words, event, owner.is_some());
         let name = words.name(&hotel.draft.name);
-        let mut stay = self.stay(words, &hotel, terms);
+        let mut stay = self.stay_with_names(words, &hotel, terms, &personal.extras);
         stay.rows.insert(0, row(words.t("Reference"), view.reference.clone()));
         stay.rows.insert(1, row(words.t("Guest"), personal.guest.name));
         let extras = personal.extras;
-        stay.rows
-            .extend(extras.room_guests_line().map(|it| row(words.t("Names for the rooms"), it)));
         stay.rows.extend(extras.booker_name.map(|it| row(words.t("Booked by"), it)));
         stay.rows.extend(extras.arrival_time.map(|it| row(words.t("Time of arrival"), it)));
         let reach = contact(words, &hotel, &self.app.contact_of(&hotel));
@@ -152,24 +150,24 @@ impl Mailer {
     }
 
     pub(super) fn stay(&self, words: Words, hotel: &Hotel, terms: &Terms) -> Section {
+        self.stay_with_names(words, hotel, terms, &Extras::default())
+    }
+
+    fn stay_with_names(
+        &self,
+        words: Words,
+        hotel: &Hotel,
+        terms: &Terms,
+        names: &Extras,
+    ) -> Section {
         let draft = &hotel.draft;
-        let reader = self.app.reader();
         let mut rows = vec![
             row(words.t("Hotel"), words.name(&draft.name)),
             row(words.t("Check-in from"), words.at(terms.check_in.date(), draft.check_in_minute)),
             row(words.t("Check-out by"), words.at(terms.check_out.date(), draft.check_out_minute)),
             row(words.t("Nights"), terms.check_in.until(terms.check_out).count().to_string()),
         ];
-        for line in &terms.lines {
-            let room = reader.room_type(line.room_type).map(|it| words.name(&it.draft.name));
-            let plan = reader.rate_plan(line.rate_plan).map(|it| words.name(&it.draft.name));
-            let room = room.unwrap_or_default();
-            let plan = plan.unwrap_or_default();
-            let adults = line.adults;
-            let children = line.children.len();
-            let party = party(words, adults.into(), children);
-            rows.push((format!("{} × {room} ({plan})", line.quantity), party));
-        }
+        rows.extend(rooms::rows(self.app.reader(), words, terms, names));
         Section { title: words.t("Stay"), rows }
     }
 }
@@ -207,20 +205,6 @@ fn contact(words: Words, hotel: &Hotel, contact: &Contact) -> Section {
     Section { title: words.t("Address and contact"), rows: rows.collect() }
 }
 
-/// The guests of one room.
-fn party(words: Words, adults: usize, children: usize) -> String {
-    let adults = match adults {
-        1 => message!("1 adult"),
-        count => message!("{count} adults", count),
-    };
-    let children = match children {
-        0 => return message!("{@guests} per room", guests = adults).in_language(words.0),
-        1 => message!("1 child"),
-        count => message!("{count} children", count),
-    };
-    message!("{@adults}, {@children} per room", adults, children).in_language(words.0)
-}
-
 /// The beginning of the subject, and the first sentence.
 fn heading(words: Words, event: Event, is_for_hotel: bool) -> (&'static str, &'static str) {
     match (event, is_for_hotel) {
@@ -233,6 +217,10 @@ fn heading(words: Words, event: Event, is_for_hotel: bool) -> (&'static str, &'s
         (Event::Changed, _) => {
             (words.t("Booking changed"), words.t("This booking was changed. It is now as follows."))
         }
+        (Event::Upgraded, _) => (
+            words.t("Free upgrade"),
+            words.t("Staff have upgraded a room of this booking at no charge."),
+        ),
         (Event::Cancelled, _) => {
             (words.t("Booking cancelled"), words.t("This booking was cancelled."))
         }
@@ -265,12 +253,12 @@ fn price(words: Words, view: &BookingView) -> Section {
 /// Who asked for a change or an end, why, and what it costs. A confirmation has no such rows.
 fn decision(words: Words, event: Event, view: &BookingView) -> Section {
     let title = match event {
-        Event::Confirmed | Event::Changed => words.t("Change"),
+        Event::Confirmed | Event::Changed | Event::Upgraded => words.t("Change"),
         Event::Cancelled => words.t("Cancellation"),
         Event::NoShow => words.t("No-show"),
     };
     let ended = view.cancellation.as_ref().or(view.no_show.as_ref());
-    let change = view.change.as_ref().filter(|_| event == Event::Changed);
+    let change = view.change.as_ref().filter(|_| matches!(event, Event::Changed | Event::Upgraded));
     let (initiator, reason, waived) = match (ended, change) {
         (Some(it), _) => (it.initiated_by, &it.reason, &it.waived),
         (None, Some(it)) => (Some(it.initiated_by), &it.reason, &it.waived),

@@ -32,7 +32,8 @@ impl Mirror {
         tokio::task::spawn_blocking(move || {
             let state = mirror.node.reader();
             let progress = Progress { imports_index: state.applied_index(), ..from };
-            let mut batch = Batch { progress, ..Batch::default() };
+            let rows = Rows::new(from.schema_version);
+            let mut batch = Batch { rows, progress, ..Batch::default() };
             let touched = batch.read(&mirror)?;
             batch.progress.first_night = from.first_night.max(touched.first_night);
             touched.into_rows(&mirror.node, from.first_night, &mut batch.rows)?;

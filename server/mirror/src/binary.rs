@@ -20,6 +20,7 @@ pub const TRAILER: &[u8] = &(-1i16).to_be_bytes();
 /// PostgreSQL counts from 2000-01-01.
 const EPOCH_DAYS: i32 = 10_957;
 const EPOCH_MS: i64 = EPOCH_DAYS as i64 * 86_400_000;
+const INT4_OID: i32 = 23;
 const INT8_OID: i32 = 20;
 
 /// A value for a column of type `T`.
@@ -75,7 +76,8 @@ types! {
         u64 => |it, out| out.extend(it.to_be_bytes());
         Amount => |it, out| out.extend(it.0.to_be_bytes());
     }
-    Int8Array "_int8" { Vec<Amount> => |it, out| amounts(it, out); }
+    Int4Array "_int4" { [u16] => |it, out| array::<Int4, u16>(INT4_OID, it, out); }
+    Int8Array "_int8" { Vec<Amount> => |it, out| array::<Int8, Amount>(INT8_OID, it, out); }
     Date "date" { Night => |it, out| out.extend((i32::from(it.0) - EPOCH_DAYS).to_be_bytes()); }
     Timestamptz "timestamptz" {
         LogTimeMs => |it, out| out.extend(((it.0.cast_signed() - EPOCH_MS) * 1_000).to_be_bytes());
@@ -98,10 +100,10 @@ fn with_length<V: ?Sized>(value: &V, out: &mut Vec<u8>, write: impl FnOnce(&V, &
     out[start - 4..start].copy_from_slice(&length.to_be_bytes());
 }
 
-fn amounts(amounts: &[Amount], out: &mut Vec<u8>) {
+fn array<T, V: Fits<T>>(oid: i32, items: &[V], out: &mut Vec<u8>) {
     // Dimensions, whether there are nulls, element type, length, and first index.
-    for number in [1, 0, INT8_OID, amounts.len() as i32, 1] {
+    for number in [1, 0, oid, items.len() as i32, 1] {
         out.extend(number.to_be_bytes());
     }
-    amounts.iter().for_each(|amount| Fits::<Int8>::put(amount, out));
+    items.iter().for_each(|item| V::put(item, out));
 }

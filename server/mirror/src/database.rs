@@ -13,7 +13,8 @@ use tokio_postgres::Client;
 
 use crate::error::within;
 use crate::limits::{BATCH_WAIT_MAX, LOOK_EVERY, QUERY_WAIT_MAX};
-use crate::rows::Days;
+use crate::rows::{Days, STATE};
+use crate::table::Table;
 use crate::{Error, Mirror};
 
 /// Followed by the node's id, this names a connection in `pg_stat_activity`.
@@ -22,6 +23,8 @@ const APPLICATION: &str = "holdfast node ";
 pub struct Database {
     pub client: Client,
     pub schema: String,
+    /// The migration whose tables and columns this connection uses.
+    pub version: i64,
     /// The id of the server's process that has this session's settings.
     backend: String,
     /// The days that are known to have partitions.
@@ -40,9 +43,23 @@ impl Database {
             let start = format!("{}; {}", connect::BACKEND, session(&schema));
             let backend = connect::first_value(&client, &start).await?;
             let partitioned = Days::new();
-            Ok(Self { client, schema, backend, partitioned, copied: None, _socket: socket })
+            let version = mirror.schema_version();
+            Ok(Self {
+                client,
+                schema,
+                version,
+                backend,
+                partitioned,
+                copied: None,
+                _socket: socket,
+            })
         })
         .await
+    }
+
+    /// The tables that show the state, as this connection's migration has them.
+    pub fn state(&self) -> Vec<Table> {
+        STATE.iter().map(|table| table.at(self.version)).filter(Table::exists).collect()
     }
 
     pub async fn run(&self, sql: &str) -> Result<(), Error> {

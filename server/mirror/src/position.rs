@@ -116,9 +116,8 @@ impl Stored {
         })
     }
 
-    /// Whether a resynchronisation is known to be due or under way.
-    pub fn awaits_resync(&self) -> bool {
-        self.progress.schema_version < crate::schema::VERSION
-            || self.progress.resyncs_done < self.resyncs_asked
+    /// Whether a resynchronisation is known to be due or under way, if this migration is wanted.
+    pub fn awaits_resync(&self, version: i64) -> bool {
+        self.progress.schema_version < version || self.progress.resyncs_done < self.resyncs_asked
     }
 }

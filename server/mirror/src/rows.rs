@@ -20,7 +20,7 @@ use crate::binary::{Fits, Text};
 use crate::table::{Action, Table};
 
 /// The tables that show the state. Holds come after the bookings that they name.
-pub static STATE: [&Table; 12] = [
+pub static STATE: [&Table; 13] = [
     &catalogue::HOTELS,
     &catalogue::ROOM_TYPES,
     &catalogue::RATE_PLANS,
@@ -28,6 +28,7 @@ pub static STATE: [&Table; 12] = [
     &calendars::INVENTORY,
     &bookings::BOOKINGS,
     &bookings::ITEMS,
+    &bookings::ROOMS,
     &bookings::REVISIONS,
     &bookings::PAYMENTS,
     &holds::HOLDS,
@@ -44,13 +45,19 @@ pub type Days = BTreeMap<&'static str, (&'static Table, Night, Night)>;
 /// Encoded rows.
 #[derive(Default)]
 pub struct Rows {
-    pub parts: BTreeMap<(Action, &'static str), (&'static Table, Vec<u8>)>,
+    /// The migration whose columns they have.
+    pub version: i64,
+    pub parts: BTreeMap<(Action, &'static str), (Table, Vec<u8>)>,
     pub days: Days,
     /// The ids of changed bookings that are old enough to have retired nights.
     pub old_bookings: Vec<String>,
 }
 
 impl Rows {
+    pub fn new(version: i64) -> Self {
+        Self { version, ..Self::default() }
+    }
+
     pub fn bytes(&self) -> usize {
         self.parts.values().map(|(_, bytes)| bytes.len()).sum()
     }
@@ -68,6 +75,7 @@ impl Rows {
 
     /// Starts a row; the caller appends its values.
     fn begin(&mut self, table: &'static Table, action: Action) -> &mut Vec<u8> {
+        let table = table.at(self.version);
         let (_, out) = self.parts.entry((action, table.name)).or_insert((table, Vec::new()));
         out.extend((table.width(action) as u16).to_be_bytes());
         out

@@ -78,9 +78,7 @@ impl Mirror {
             sleep(LOOK_EVERY).await;
         }
         let stored = within(RESYNC_WAIT_MAX, async {
-            database.migrate().await?;
-            database.serve_analysts(&self.settings).await?;
-            database.create_temporary("stage_").await?;
+            database.prepare(self).await?;
             database.claim(&self.cluster_id).await
         })
         .await?;
@@ -140,6 +138,10 @@ impl Runner<'_> {
                 within(RESYNC_WAIT_MAX, self.resync(reason)).await?;
             }
             due = Some(match self.follow().await {
+                Ok(()) if self.database.version < self.mirror.schema_version() => {
+                    within(RESYNC_WAIT_MAX, self.database.prepare(self.mirror)).await?;
+                    Reason::Migrated
+                }
                 Ok(()) => Reason::Requested,
                 Err(Error::Feed(FeedError::Gone { .. })) => Reason::FeedGone,
                 Err(error) => return Err(error),
@@ -147,7 +149,7 @@ impl Runner<'_> {
         }
     }
 
-    /// Returns when a resynchronisation is requested.
+    /// Returns when a resynchronisation is requested, or the log allows another migration.
     async fn follow(&mut self) -> Result<(), Error> {
         let mirror = self.mirror;
         *mirror.running.lock() = Some(self.stored.progress.position);
@@ -157,7 +159,7 @@ impl Runner<'_> {
             let mirror = Arc::clone(mirror);
             tokio::spawn(async move { mirror.batch_after(from).await })
         };
-        while !self.stored.awaits_resync() {
+        while !self.stored.awaits_resync(mirror.schema_version()) {
             mirror.check_in_touch()?;
             let reading = ahead.unwrap_or_else(|| read(self.stored.progress));
             let batch = within(BATCH_WAIT_MAX, self.database.alive_during(reading)).await???;

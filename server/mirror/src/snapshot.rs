@@ -12,7 +12,7 @@ use tokio::sync::mpsc;
 use crate::Error;
 use crate::database::Database;
 use crate::limits::CHUNK_BYTES;
-use crate::rows::{Days, HoldRow, Rows, STATE};
+use crate::rows::{Days, HoldRow, Rows};
 use crate::table::Action;
 
 /// Takes a snapshot, after the one that may be under way. Returns its index.
@@ -37,20 +37,22 @@ pub async fn stage(
 ) -> Result<(Night, Days), Error> {
     let node = node.clone();
     let (full, mut chunks) = mpsc::channel(1);
-    let scan = move || Chunks { rows: Rows::default(), nights, full }.scan(&node, index);
+    let rows = Rows::new(database.version);
+    let scan = move || Chunks { rows, nights, full }.scan(&node, index);
     let scan = tokio::task::spawn_blocking(scan);
     while let Some(rows) = database.alive_during(chunks.recv()).await? {
         for ((action, _), (table, bytes)) in rows.parts {
             if action != Action::Delete {
-                database.copy("stage_", table, action, bytes).await?;
+                database.copy("stage_", &table, action, bytes).await?;
             }
         }
     }
     let (first_night, days) = scan.await??;
-    let analyse = STATE.map(|it| format!("ANALYZE stage_{} ({});", it.name, it.first(it.key, "#")));
-    database
-        .run(&format!("{} SET holdfast.first_night = '{first_night}'", analyse.concat()))
-        .await?;
+    for table in database.state() {
+        let key = table.first(table.key, "#");
+        database.run(&format!("ANALYZE stage_{} ({key})", table.name)).await?;
+    }
+    database.run(&format!("SET holdfast.first_night = '{first_night}'")).await?;
     Ok((first_night, days))
 }
 

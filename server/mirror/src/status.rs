@@ -45,7 +45,7 @@ impl Mirror {
         });
         let (is_due, position, runner, error) = match read.await {
             Ok((stored, runner, stall)) => (
-                stored.as_ref().is_none_or(Stored::awaits_resync),
+                stored.as_ref().is_none_or(|it| it.awaits_resync(self.schema_version())),
                 stored.map(|it| it.progress.position),
                 runner,
                 self.failure.borrow().clone().or_else(|| stall.map(|it| it.to_string())),
@@ -124,7 +124,7 @@ impl Mirror {
     pub(crate) async fn stall(&self, database: &Database) -> Result<Option<Error>, Error> {
         let Some(stored) = database.stored().await? else { return Ok(None) };
         let is_resyncing = stored.progress.resyncs_done < stored.resyncs_asked
-            || (stored.awaits_resync() && self.may_migrate());
+            || (stored.awaits_resync(self.schema_version()) && self.may_migrate());
         if is_resyncing || stored.silence < STALL_MAX {
             return Ok(None);
         }

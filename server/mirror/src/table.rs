@@ -3,11 +3,13 @@
 //! In all statements, `t` is the table and `s` its staging table.
 
 /// A table of the mirror.
-#[derive(Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Table {
     pub name: &'static str,
     /// Names and types.
     pub columns: &'static [(&'static str, &'static str)],
+    /// The migrations after the third that appended columns, in order, each with its first column.
+    pub added: &'static [(i64, &'static str)],
     /// This many of the first columns are the primary key.
     pub key: usize,
     /// This many of the first columns name the rows that are deleted together.
@@ -47,8 +49,11 @@ macro_rules! table {
         impl $crate::rows::Rows {
             pub fn $add(&mut self, action: $crate::table::Action, $($argument: $of),*) {
                 $(self.cover(&$table, $month);)?
+                let mut columns = $table.at(self.version).columns.iter();
                 let out = self.begin(&$table, action);
-                $($crate::binary::Fits::<$crate::binary::$type>::put(&$value, out);)+
+                $(if columns.next().is_some() {
+                    $crate::binary::Fits::<$crate::binary::$type>::put(&$value, out);
+                })+
             }
         }
     };
@@ -56,8 +61,27 @@ macro_rules! table {
 pub(crate) use table;
 
 impl Table {
-    pub const USUAL: Self =
-        Self { name: "", columns: &[], key: 1, unit: 1, current: "true", fillfactor: 100 };
+    pub const USUAL: Self = Self {
+        name: "",
+        columns: &[],
+        added: &[],
+        key: 1,
+        unit: 1,
+        current: "true",
+        fillfactor: 100,
+    };
+
+    /// The table as this migration leaves it.
+    pub fn at(&self, version: i64) -> Self {
+        let next = self.added.iter().find(|(migration, _)| *migration > version);
+        let end = next.and_then(|(_, first)| self.columns.iter().position(|it| it.0 == *first));
+        Self { columns: &self.columns[..end.unwrap_or(self.columns.len())], ..*self }
+    }
+
+    /// `false` before the migration that creates it.
+    pub fn exists(&self) -> bool {
+        !self.columns.is_empty()
+    }
 
     /// The number of columns in a row for this action.
     pub fn width(&self, action: Action) -> usize {

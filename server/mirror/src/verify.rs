@@ -13,7 +13,6 @@ use crate::database::Database;
 use crate::error::within;
 use crate::limits::{DIFFERENCES_NAMED_MAX, RESYNC_WAIT_MAX};
 use crate::position::{Progress, Stored};
-use crate::rows::STATE;
 use crate::table::Table;
 use crate::{Error, Mirror, snapshot};
 
@@ -67,8 +66,8 @@ impl Mirror {
             snapshot::stage(&self.node, index, snapshot::Nights::Current, &database).await?;
             database.run("SET LOCAL enable_nestloop = off").await?;
             let mut verified = Verified { ok: true, index, tables: vec![], differences: vec![] };
-            for table in STATE {
-                verified.compare(&database, table).await?;
+            for table in database.state() {
+                verified.compare(&database, &table).await?;
             }
             Ok(verified)
         })
@@ -84,7 +83,7 @@ impl Mirror {
             return Err(Error::Upgrading);
         }
         let has_all = |it: &Stored| {
-            !it.awaits_resync()
+            !it.awaits_resync(database.version)
                 && it.progress.position >= newest
                 && it.progress.imports_index >= index
         };
@@ -95,7 +94,12 @@ impl Mirror {
     async fn stage_moved(self: &Arc<Self>, database: &Database, index: u64) -> Result<(), Error> {
         let position = Position::after_entry(index);
         let newest = self.catch_up().await?;
-        let mut progress = Progress { position, imports_index: index, ..Progress::default() };
+        let mut progress = Progress {
+            position,
+            imports_index: index,
+            schema_version: database.version,
+            ..Progress::default()
+        };
         loop {
             let batch = self.batch_after(progress).await?;
             progress = batch.progress;
@@ -103,8 +107,8 @@ impl Mirror {
                 return Err(Error::Retired);
             }
             for ((action, _), (table, bytes)) in batch.rows.parts {
-                if STATE.contains(&table) {
-                    database.copy("moved_", table, action, bytes).await?;
+                if database.state().contains(&table) {
+                    database.copy("moved_", &table, action, bytes).await?;
                 }
             }
             if progress.position >= newest {

@@ -16,7 +16,7 @@ use holdfast_engine::ids::HotelIx;
 use holdfast_engine::money::Amount;
 use holdfast_engine::report::Report;
 use holdfast_engine::state::arrivals::Dates;
-use holdfast_engine::stay::StayRequest;
+use holdfast_engine::stay::{RoomChange, StayRequest};
 use holdfast_engine::{Command, Verb};
 use holdfast_testkit::postgres::{Postgres, installed};
 use holdfast_testkit::server::{LOAD, Server, binary};
@@ -101,6 +101,46 @@ async fn the_views_add_up_to_the_ledgers_however_stays_end() {
     let after = ended();
     assert!(before[0] != after[0] && before[1] != after[1], "{before:?} became {after:?}");
     assert_eq!(rig.sql(unbalanced), "0");
+    rig.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "ci: needs PostgreSQL"]
+async fn the_views_equal_the_reports_when_rooms_have_dates_of_their_own() {
+    let mut rig = Rig::start(21).await;
+    rig.traffic_at_once(2_000).await;
+    // The first room stays a night longer, and then comes a night later.
+    for day in 0..2 {
+        send_for_each(&rig, |booking| {
+            let room = RoomChange {
+                number: 1,
+                check_out: (day == 0).then(|| booking.terms.check_out.plus(1)),
+                check_in: (day == 1).then(|| booking.terms.check_in.plus(1)),
+                ..RoomChange::default()
+            };
+            let wanted =
+                StayRequest { room: Some(room.into()), overrides: true, ..StayRequest::default() };
+            Verb::Modify(Modify { principal: ADMIN, ..change(booking.id, wanted) })
+        })
+        .await;
+        compare_with_memory(&rig, day).await;
+        rig.time.advance(Duration::from_secs(86_400));
+    }
+    for day in 2..8 {
+        send_for_each(&rig, end_stay).await;
+        compare_with_memory(&rig, day).await;
+        rig.time.advance(Duration::from_secs(86_400));
+    }
+    for rows in [
+        "booking_revisions WHERE nightly_rooms IS NOT NULL",
+        "booking_items i JOIN bookings b ON id = booking_id WHERE i.check_in > b.check_in",
+    ] {
+        assert_eq!(rig.sql(&format!("SELECT EXISTS (SELECT FROM {rows})")), "t", "{rows}");
+    }
+    let unequal = "SELECT count(*) FROM bookings b WHERE (b.rooms, b.total_minor) <> (
+        SELECT count(*), sum(total_minor) FROM booking_rooms
+        WHERE booking_id = b.id AND status <> 'given_up')";
+    assert_eq!(rig.sql(unequal), "0");
     rig.stop().await;
 }
 

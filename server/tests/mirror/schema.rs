@@ -2,6 +2,8 @@
 
 use std::path::Path;
 
+use holdfast_engine::command::SetVersion;
+use holdfast_engine::{Command, Verb, Versioned};
 use holdfast_mirror::settings::{Error, File};
 
 use super::rig::{DISCONNECT, Rig};
@@ -75,6 +77,8 @@ async fn a_schema_ahead_is_left_alone_and_one_behind_is_filled_again() {
          ALTER TABLE payments DROP price_minor, DROP goodwill_minor, DROP written_off_minor,
              DROP earned_minor, DROP charged_back_minor, DROP owed_to_guest_minor,
              DROP owed_by_guest_minor;
+         DROP TABLE booking_rooms; ALTER TABLE rate_plans DROP date_changes;
+         ALTER TABLE booking_items DROP check_out, DROP room_numbers;
          UPDATE mirror_position SET schema_version = 1;
          DELETE FROM refinery_schema_history WHERE version > 1",
     );
@@ -97,6 +101,30 @@ async fn nothing_is_migrated_while_the_log_has_the_rules_of_an_earlier_build() {
     rig.found().await;
     rig.sees("SELECT schema_version > 2 FROM mirror_position").await;
     rig.is_equal().await;
+    rig.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "ci: needs PostgreSQL"]
+async fn the_schema_of_the_last_release_is_written_until_the_switch_and_then_migrated() {
+    let mut rig = Rig::empty(20).await;
+    let founding = rig.traffic.founding();
+    rig.send(founding).await;
+    let released = SetVersion { of: Versioned::Rules, version: 2 };
+    rig.send(vec![Command::plain(Verb::SetVersion(released))]).await;
+    rig.resume();
+    rig.sees("SELECT schema_version = 3 FROM mirror_position").await;
+    rig.traffic_at_once(500).await;
+    rig.is_equal().await;
+    assert_eq!(rig.mirror.status().await.unwrap().state, "following");
+    assert_eq!(rig.sql("SELECT max(version) FROM refinery_schema_history"), "3");
+
+    rig.node.raise_versions().await;
+    rig.sees("SELECT schema_version > 3 FROM mirror_position").await;
+    assert_eq!(rig.sql("SELECT count(*) > 0 FROM booking_rooms"), "t");
+    rig.traffic_at_once(200).await;
+    rig.is_equal().await;
+    assert_eq!(rig.resyncs().await, "empty migrated");
     rig.stop().await;
 }
 

@@ -11,13 +11,14 @@ use super::Database;
 use crate::Error;
 use crate::binary::{HEADER, TRAILER};
 use crate::limits::PARTITION_DAYS_AHEAD;
-use crate::rows::{Days, Rows, STATE};
+use crate::rows::{Days, Rows};
 use crate::table::{Action, Table};
 
 impl Database {
     /// Creates a temporary table with this prefix for each table of the state.
     pub async fn create_temporary(&self, prefix: &str) -> Result<(), Error> {
-        self.run(&STATE.map(|table| table.temporary(prefix)).concat()).await
+        let create: String = self.state().iter().map(|table| table.temporary(prefix)).collect();
+        self.run(&create).await
     }
 
     /// Within a transaction, this also keeps the types from changing until it ends.
@@ -64,11 +65,11 @@ impl Database {
         .await?;
         self.shift_past('-', &rows.old_bookings, first_night).await?;
         for ((action, _), (table, bytes)) in rows.parts {
-            self.check_types(table).await?;
+            self.check_types(&table).await?;
             if action == Action::Insert {
-                self.copy("", table, action, bytes).await?;
+                self.copy("", &table, action, bytes).await?;
             } else {
-                self.copy("stage_", table, action, bytes).await?;
+                self.copy("stage_", &table, action, bytes).await?;
                 self.run(&table.merge(action)).await?;
             }
         }

@@ -1,10 +1,12 @@
-//! The rows of a booking: itself, its items, its payment and its revisions.
+//! The rows of a booking: itself, its items, its rooms, its payment and its revisions.
 //!
 //! **Invariant:** all show the same version. The client's reference is left out, because
 //! people write names into it.
 
+use holdfast_api_types::rate_plan::MealPlan;
 use holdfast_engine::Reader;
 use holdfast_engine::booking::account::Account;
+use holdfast_engine::booking::rooms::Rooms;
 use holdfast_engine::booking::{Booking, Settlement, Status};
 use holdfast_engine::civil::LogTimeMs;
 use holdfast_engine::hold::Line;
@@ -13,7 +15,7 @@ use holdfast_engine::report::Earnings;
 use holdfast_engine::state::Revision;
 use holdfast_replication::feed::Owner;
 
-use super::Rows;
+use super::{Rows, word};
 use crate::binary::Fits;
 use crate::table::{Action, table};
 
@@ -27,13 +29,7 @@ table! {
     hold_id: Text = booking.terms.id,
     owner_id: Text = Owner::from(booking.principal),
     reference: Text = booking.id.reference(),
-    status: Text = match booking.status {
-        Status::Confirmed => "confirmed",
-        Status::CheckedIn => "checked_in",
-        Status::CheckedOut(_) => "checked_out",
-        Status::Cancelled(_) => "cancelled",
-        Status::NoShow(_) => "no_show",
-    },
+    status: Text = status(booking),
     check_in: Date = booking.terms.check_in,
     check_out: Date = booking.terms.check_out,
     rooms: Int4 = booking.terms.rooms(),
@@ -56,14 +52,14 @@ table! {
 }
 
 table! {
-    ITEMS { name: "booking_items", key: 2 }
-    fn item(state: &Reader, booking: &Booking, number: u16, line: &Line);
+    ITEMS { name: "booking_items", key: 2, added: &[(4, "check_out")] }
+    fn item(state: &Reader, booking: &Booking, number: u16, line: &Line, rooms: &[u16]);
     booking_id: Text = booking.id,
     line: Int4 = number,
     room_type_id: Text = state.room_type(line.room_type).map(|it| it.id),
     rate_plan_id: Text = state.rate_plan(line.rate_plan).map(|it| it.id),
-    check_in: Date = booking.terms.check_in,
-    sold_until: Date = booking.sold_stay().check_out,
+    check_in: Date = line.stay(booking.terms.check_in).check_in,
+    sold_until: Date = line.stay(booking.terms.check_in).within(booking.sold_stay()).check_out,
     rooms: Int4 = line.quantity,
     adults: Int4 = line.adults,
     children: Int4 = line.children.len(),
@@ -75,11 +71,31 @@ table! {
     total_minor: Int8 = line.total(),
     currency: Text = booking.terms.currency,
     nightly_room_minor: Int8Array = line.nightly_room(),
+    check_out: Date = line.stay(booking.terms.check_in).check_out,
+    room_numbers: Int4Array = rooms,
+}
+
+table! {
+    ROOMS { name: "booking_rooms", key: 2, added: &[(4, "booking_id")] }
+    fn booked_room(state: &Reader, booking: &Booking, room: &Rooms);
+    booking_id: Text = booking.id,
+    number: Int4 = room.numbers.start,
+    status: Text = if room.is_given_up { "given_up" } else { status(booking) },
+    room_type_id: Text = room.nights.first().and_then(|it| Some(state.room_type(it.room_type)?.id)),
+    check_in: Date = room.check_in,
+    check_out: Date = room.stay().check_out,
+    adults: Int4 = room.adults,
+    children: Int4 = room.children.len(),
+    meal_plan: Text = room.conditions.meals.map(MealPlan::from).and_then(word),
+    agreed_price: Bool = room.nights.iter().any(|night| night.is_agreed),
+    total_minor: Int8 = room.total(),
+    retained_minor: Int8 = room.retained(),
+    currency: Text = booking.terms.currency,
 }
 
 // The engine forgets them when it archives the booking.
 table! {
-    REVISIONS { name: "booking_revisions", key: 2, current: "false" }
+    REVISIONS { name: "booking_revisions", key: 2, current: "false", added: &[(4, "nightly_rooms")] }
     fn revision(booking: &Booking, since_ms: LogTimeMs, revision: &Revision);
     booking_id: Text = booking.id,
     version: Int8 = revision.version,
@@ -88,6 +104,7 @@ table! {
     check_in: Date = revision.books.check_in,
     rooms: Int4 = revision.books.rooms,
     nightly_room_minor: Int8Array = revision.books.nightly,
+    nightly_rooms: Int4Array = Some(&revision.books.nightly_rooms[..]).filter(|it| !it.is_empty()),
 }
 
 table! {
@@ -130,14 +147,33 @@ impl Rows {
                 self.old_bookings.push(booking.id.to_string());
             }
         }
-        for (number, line) in (1..).zip(&booking.terms.lines) {
-            self.item(Action::Insert, state, booking, number, line);
+        let terms = &booking.terms;
+        for ((number, line), rooms) in (1..).zip(&terms.lines).zip(terms.room_numbers()) {
+            self.item(Action::Insert, state, booking, number, line, &rooms);
+        }
+        if ROOMS.at(self.version).exists() {
+            // A number never leaves its booking, so there is nothing to delete.
+            for rooms in terms.numbered_rooms().iter() {
+                for number in rooms.numbers.clone() {
+                    self.booked_room(action, state, booking, &rooms.only(number..number + 1));
+                }
+            }
         }
         let mut since_ms = booking.created_ms;
         for revision in state.revisions(booking) {
             self.revision(Action::Upsert, booking, since_ms, &revision);
             since_ms = revision.until_ms;
         }
+    }
+}
+
+fn status(booking: &Booking) -> &'static str {
+    match booking.status {
+        Status::Confirmed => "confirmed",
+        Status::CheckedIn => "checked_in",
+        Status::CheckedOut(_) => "checked_out",
+        Status::Cancelled(_) => "cancelled",
+        Status::NoShow(_) => "no_show",
     }
 }
 

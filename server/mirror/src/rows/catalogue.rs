@@ -4,7 +4,7 @@ use holdfast_api_types::hotel::Status;
 use holdfast_api_types::rate_plan::MealPlan;
 use holdfast_api_types::words::property_type_word;
 use holdfast_engine::Reader;
-use holdfast_engine::catalogue::{Hotel, RatePlan, RoomType};
+use holdfast_engine::catalogue::{DateChanges, Hotel, RatePlan, RoomType};
 
 use super::word;
 use crate::table::table;
@@ -43,7 +43,7 @@ table! {
 }
 
 table! {
-    RATE_PLANS { name: "rate_plans" }
+    RATE_PLANS { name: "rate_plans", added: &[(4, "date_changes")] }
     fn rate_plan(state: &Reader, plan: &RatePlan);
     id: Text = plan.id,
     hotel_id: Text = state.room_type(plan.room_type).and_then(|it| Some(state.hotel(it.hotel)?.id)),
@@ -55,4 +55,8 @@ table! {
     derived_from: Text = plan.draft.derived_from.and_then(|it| Some(state.rate_plan(it.parent)?.id)),
     removed: Bool = plan.removed,
     version: Int8 = plan.version,
+    date_changes: Text = match plan.draft.date_changes {
+        DateChanges::Always => "always",
+        DateChanges::WhileFree => "while_free",
+    },
 }

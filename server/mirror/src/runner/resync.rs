@@ -14,8 +14,7 @@ use holdfast_replication::feed::{Position, Wanted};
 use super::Runner;
 use crate::limits::{FEED_SHORT_MS, RESYNC_RETRY_MAX};
 use crate::position::Progress;
-use crate::rows::STATE;
-use crate::{Error, schema, snapshot};
+use crate::{Error, snapshot};
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Reason {
@@ -48,8 +47,8 @@ impl Runner<'_> {
         Ok(match self.stored.progress.schema_version {
             0 => Some(Reason::Empty),
             _ if is_suspect || !self.is_in_log().await? => Some(Reason::Diverged),
-            version if version < schema::VERSION => Some(Reason::Migrated),
-            _ => self.stored.awaits_resync().then_some(Reason::Requested),
+            version if version < self.database.version => Some(Reason::Migrated),
+            _ => self.stored.awaits_resync(self.database.version).then_some(Reason::Requested),
         })
     }
 
@@ -72,8 +71,8 @@ impl Runner<'_> {
         if reason != Reason::Diverged {
             self.database.end_forgotten_holds().await?;
         }
-        for table in STATE {
-            self.database.check_types(table).await?;
+        for table in self.database.state() {
+            self.database.check_types(&table).await?;
             self.database.run(&table.replace()).await?;
         }
         self.database.drop_lost_revisions().await?;
@@ -91,7 +90,7 @@ impl Runner<'_> {
             snapshot_index: index,
             imports_index: index,
             first_night,
-            schema_version: schema::VERSION,
+            schema_version: self.database.version,
             resyncs_done: asked,
         })
         .await?;

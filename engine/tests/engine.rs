@@ -16,6 +16,7 @@ mod expiry;
 mod explain;
 mod full;
 mod hostile;
+mod laws;
 mod legacy;
 mod lookups;
 mod memory;

@@ -16,7 +16,7 @@ use crate::world::traffic::Dice;
 use crate::world::traffic::server::RulesSwitch;
 
 /// Steps of the long run if the environment does not set them.
-const LONG_RUN_STEPS: usize = 84_000;
+const LONG_RUN_STEPS: usize = 96_000;
 /// Steps until the long run begins a new world, because an old one is sold out.
 const LONG_RUN_WORLD: usize = 1_500;
 
@@ -48,6 +48,7 @@ const MET_IN_THE_LONG_RUN: &[&str] = &[
     "Modify request.invalid", "Modify stay.beyond_horizon", "Modify stay.closed",
     "Modify stay.in_past", "Modify stay.restricted", "Modify stay.too_long", "Modify stay.too_short",
     "Modify precondition.failed", "Modify hold.quota_exceeded", "JoinWaitlist hold.quota_exceeded",
+    "Modify booking.dates_fixed", "Modify price.out_of_range",
     "JoinWaitlist Waiting", "JoinWaitlist occupancy.too_many", "JoinWaitlist rate.missing",
     "JoinWaitlist reference.duplicate", "JoinWaitlist request.invalid", "JoinWaitlist state.conflict",
     "JoinWaitlist stay.closed", "JoinWaitlist stay.restricted", "JoinWaitlist waitlist.not_needed",

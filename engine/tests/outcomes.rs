@@ -160,6 +160,8 @@ pub fn every_code() -> Vec<Code> {
         ReferenceLimit,
         KeysShare,
         ShareReached,
+        DatesFixed,
+        BookingTooLarge,
     ];
     for code in all {
         match code {
@@ -211,7 +213,9 @@ pub fn every_code() -> Vec<Code> {
             | PromoExhausted
             | PromoTaken
             | KeysShare
-            | ShareReached => {}
+            | ShareReached
+            | DatesFixed
+            | BookingTooLarge => {}
         }
     }
     all.to_vec()
@@ -228,6 +232,9 @@ pub const ELSEWHERE: &[Code] = &[
     // Needs full tables of one principal: `owners`.
     Code::KeysShare,
     Code::ShareReached,
+    // These need rules 3, but `rules` looks for the codes of the tables under the first rules.
+    Code::DatesFixed,
+    Code::BookingTooLarge,
     // Needs an inconsistent state, which no log leads to.
     Code::Invariant,
     // Occurs in the outcomes of ARI lines, under the same name.

@@ -19,10 +19,12 @@ mod ledger;
 mod log;
 mod moderation;
 mod money;
+mod parties;
 mod promos;
 mod quota;
 mod registry;
 mod removal;
+mod rooms;
 mod rules;
 mod transfers;
 mod waiting;
@@ -33,7 +35,7 @@ use holdfast_engine::ari::LineOutcome;
 use holdfast_engine::booking::cause::Decision;
 use holdfast_engine::booking::{self, WrappedKey};
 use holdfast_engine::catalogue::{
-    Deposit, HotelDraft, HotelStatus, Policy, RatePlanDraft, RoomTypeDraft,
+    DateChanges, Deposit, HotelDraft, HotelStatus, MealPlan, Policy, RatePlanDraft, RoomTypeDraft,
 };
 use holdfast_engine::cold::Met;
 use holdfast_engine::command::{Genesis, Hold as Wish, SetTaxes};
@@ -101,6 +103,14 @@ pub struct Line {
     pub price: Price,
     pub policy: Policy,
     pub deposit: Deposit,
+    /// The children's part of each listed price.
+    pub extras: Vec<i64>,
+    /// `None` before rules 3.
+    pub meals: Option<MealPlan>,
+    pub date_changes: DateChanges,
+    /// For each night. Empty before rules 3, and for an agreed price.
+    pub supplements: Vec<rooms::Supplements>,
+    pub is_agreed: bool,
 }
 
 /// The price of one room.
@@ -127,6 +137,8 @@ pub struct Hold {
     pub check_in: u16,
     pub check_out: u16,
     pub lines: Vec<Line>,
+    /// They replace the lines when a booking first changes under rules 3.
+    pub rooms: Vec<rooms::Room>,
     /// The request.
     pub wish: Wish,
     pub total: i64,
@@ -228,7 +240,9 @@ impl Hold {
         if !self.nights().contains(&night) {
             return 0;
         }
-        self.lines.iter().filter(|line| line.room_type == room_type).map(|line| line.rooms).sum()
+        let lines = self.lines.iter().filter(|line| line.room_type == room_type);
+        let rooms = self.rooms.iter().filter(|room| room.occupies(room_type, night));
+        lines.map(|line| line.rooms).sum::<i64>() + rooms.count() as i64
     }
 }
 
@@ -472,10 +486,14 @@ impl Model {
 
     /// Until 06:00, staff deal with the nights before today as at the end of yesterday.
     fn time_of_sale(&self, hotel: &Hotel, principal: Principal, first: u16) -> u64 {
-        let today = self.today_at(hotel);
+        self.time_of_sale_at(hotel, principal, first, self.now)
+    }
+
+    fn time_of_sale_at(&self, hotel: &Hotel, principal: Principal, first: u16, now: u64) -> u64 {
+        let today = Self::date_at(hotel, now);
         let is_late = self.has_rules(3) && principal.is_staff() && first < today;
-        let mut ends_of_hours = (0..6).map(|back| (self.now / HOUR - back) * HOUR - 1);
-        ends_of_hours.find(|&at| is_late && Self::date_at(hotel, at) < today).unwrap_or(self.now)
+        let mut ends_of_hours = (0..6).map(|back| (now / HOUR - back) * HOUR - 1);
+        ends_of_hours.find(|&at| is_late && Self::date_at(hotel, at) < today).unwrap_or(now)
     }
 
     fn date_at(hotel: &Hotel, now: u64) -> u16 {

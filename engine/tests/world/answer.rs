@@ -1,14 +1,18 @@
 //! Outcomes in a form that can be compared, with what a client would see of them.
 
+use std::ops::Range;
+
 use holdfast_engine::ari::LineOutcome;
 use holdfast_engine::block;
 use holdfast_engine::booking;
-use holdfast_engine::catalogue::HotelStatus;
+use holdfast_engine::booking::rooms::Rooms;
+use holdfast_engine::catalogue::{DateChanges, HotelStatus, MealPlan};
 use holdfast_engine::cold::Met;
 use holdfast_engine::hold::{self, Hold};
 use holdfast_engine::ids::WaitId;
 use holdfast_engine::ids::{BlockId, BookingId, HoldId, HotelIx, PromoId, RatePlanIx, RoomTypeIx};
 use holdfast_engine::refusal::Cap;
+use holdfast_engine::stay::Occupant;
 use holdfast_engine::waitlist;
 use holdfast_engine::{Code, Outcome};
 
@@ -43,8 +47,33 @@ pub const NOT_STORED: &[Code] = &[
     Code::Invariant,
 ];
 
-/// Room type, plan and number of rooms; the total of one room, and each of its nights.
-pub type BookedLine = ((u32, u32, i64), i64, Vec<i64>);
+/// One room of a booking.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct BookedRoom {
+    pub number: u16,
+    pub is_given_up: bool,
+    pub fee_floor: i64,
+    pub check_in: u16,
+    /// Adults, and the ages of children.
+    pub party: (u8, Vec<u8>),
+    pub meals: Option<MealPlan>,
+    pub date_changes: DateChanges,
+    /// The numbers of the rooms of its line, as that was sold.
+    pub sold_with: Range<u16>,
+    pub nights: Vec<BookedNight>,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct BookedNight {
+    pub room_type: u32,
+    pub rate_plan: u32,
+    pub discount: i64,
+    /// Without service charge and taxes.
+    pub room_part: i64,
+    pub total: i64,
+    pub supplements: Vec<(Occupant, i64)>,
+    pub is_agreed: bool,
+}
 
 /// What was answered.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -96,8 +125,10 @@ pub enum Answer {
         status: booking::Status,
         /// Check-in and check-out.
         nights: (u16, u16),
-        lines: Vec<BookedLine>,
+        rooms: Vec<BookedRoom>,
         total: i64,
+        price_of_stay: i64,
+        deposit: i64,
         fee_floor: i64,
     },
     Swept {
@@ -225,8 +256,10 @@ impl From<&Outcome> for Answer {
                 version: booking.version,
                 status: booking.status,
                 nights: (booking.terms.check_in.0, booking.terms.check_out.0),
-                lines: booking.terms.lines.iter().map(booked_line).collect(),
+                rooms: booked_rooms(&booking.terms),
                 total: booking.terms.total.0,
+                price_of_stay: booking.price_of_stay().0,
+                deposit: booking.terms.deposit_due().0,
                 fee_floor: booking.fee_floor.0,
             },
             Outcome::Archived { bookings } => Self::Archived { bookings: *bookings },
@@ -249,8 +282,33 @@ impl From<&Outcome> for Answer {
     }
 }
 
-fn booked_line(line: &hold::Line) -> BookedLine {
-    let plan = (line.room_type.0, line.rate_plan.0, i64::from(line.quantity));
-    let nightly = line.quote.nightly_total().into_iter().map(|night| night.0).collect();
-    (plan, line.quote.total.0, nightly)
+fn booked_rooms(terms: &hold::Terms) -> Vec<BookedRoom> {
+    let mut all = Vec::new();
+    for equal in &*terms.numbered_rooms() {
+        all.extend(equal.numbers.clone().map(|number| booked_room(equal, number)));
+    }
+    all
+}
+
+fn booked_room(equal: &Rooms, number: u16) -> BookedRoom {
+    let nights = equal.dated_nights().map(|(_, night)| BookedNight {
+        room_type: night.room_type.0,
+        rate_plan: night.rate_plan.0,
+        discount: night.discount.0,
+        room_part: night.parts.room.0,
+        total: night.parts.total.0,
+        supplements: night.supplements.iter().map(|&(guest, amount)| (guest, amount.0)).collect(),
+        is_agreed: night.is_agreed,
+    });
+    BookedRoom {
+        number,
+        is_given_up: equal.is_given_up,
+        fee_floor: equal.only(number..number + 1).fee_floor.0,
+        check_in: equal.check_in.0,
+        party: (equal.adults, equal.children.clone()),
+        meals: equal.conditions.meals,
+        date_changes: equal.conditions.date_changes,
+        sold_with: equal.conditions.sold_with.clone(),
+        nights: nights.collect(),
+    }
 }

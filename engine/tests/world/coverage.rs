@@ -5,8 +5,11 @@
 
 use std::collections::BTreeSet;
 
+use holdfast_engine::booking::Status;
 use holdfast_engine::booking::ledger::Kind;
-use holdfast_engine::command::{Act, Along, Cold, Pay};
+use holdfast_engine::catalogue::DateChanges;
+use holdfast_engine::command::{Act, Along, Cold, Hold, Pay, Tick};
+use holdfast_engine::stay::StayRequest;
 use holdfast_engine::{Code, Outcome, Verb};
 
 trait VariantName {
@@ -67,6 +70,51 @@ pub fn command_names(verb: &Verb) -> Vec<&'static str> {
     names
 }
 
+fn change_of(verb: &Verb) -> Option<&StayRequest> {
+    match verb {
+        Verb::Modify(modify) => Some(&modify.wanted),
+        Verb::Decide(decide) => match &decide.act {
+            Act::Modify(modify) => Some(&modify.wanted),
+            Act::Cancel(_) | Act::NoShow(_) => None,
+        },
+        _ => None,
+    }
+}
+
+/// The uses of numbered rooms, which have no variants of their own, and whether this command is one.
+fn room_cases(verb: &Verb, outcome: &Outcome) -> Vec<(&'static str, bool)> {
+    let hold = if let Verb::Hold(hold) = verb { Some(hold) } else { None };
+    let mut held_lines = hold.into_iter().flat_map(|hold| &hold.lines);
+    let plan = if let Verb::ChangeRatePlan(change) = verb { Some(&change.draft) } else { None };
+    let fixes_dates = plan.is_some_and(|plan| plan.date_changes == DateChanges::WhileFree);
+    let wanted = change_of(verb).cloned().unwrap_or_default();
+    let lines = wanted.lines.unwrap_or_default();
+    let gives_up = wanted.room.as_ref().is_some_and(|room| room.gives_up);
+    let room = wanted.room.filter(|_| !gives_up).unwrap_or_default();
+    let moved = match outcome {
+        Outcome::BookingChanged(booking) if room.moves.is_some() => Some(booking),
+        _ => None,
+    };
+    vec![
+        ("a hold that overrides", hold.is_some_and(Hold::overrides)),
+        ("a hold at an agreed price", held_lines.any(|line| line.agreed_total.is_some())),
+        ("a plan that fixes the dates", fixes_dates),
+        ("a change that overrides", wanted.overrides),
+        ("a line with dates", lines.iter().any(|line| line.stay.is_some())),
+        ("a line at an agreed price", lines.iter().any(|line| line.agreed_total.is_some())),
+        ("giving up a room", gives_up),
+        ("a room with other dates", room.check_in.or(room.check_out).is_some()),
+        ("a room with other adults", room.adults.is_some()),
+        ("a room with other children", room.children.is_some()),
+        ("a room at an agreed price", room.agreed_total.is_some()),
+        ("a move of all open nights", room.moves.is_some_and(|to| to.from.is_none())),
+        ("a move from a given night", room.moves.is_some_and(|to| to.from.is_some())),
+        ("a move that names its initiator", room.moves.is_some() && wanted.names_initiator),
+        ("a move in house", moved.is_some_and(|booking| booking.status == Status::CheckedIn)),
+        ("a move from a block", moved.is_some_and(|booking| booking.terms.block().is_some())),
+    ]
+}
+
 fn is_accepted(verb: &Verb, outcome: &Outcome) -> bool {
     match outcome {
         // This refusal is the success of `DeclinePayment`.
@@ -87,16 +135,20 @@ impl Coverage {
     /// Returns whether this is the first accepted command of its kind.
     pub fn record(&mut self, verb: &Verb, outcome: &Outcome) -> bool {
         let accepted_before = self.accepted.len();
-        self.generated.extend(command_names(verb));
+        let mut names = command_names(verb);
+        names.extend(room_cases(verb, outcome).iter().filter(|case| case.1).map(|case| case.0));
+        self.generated.extend(names.iter().copied());
         if is_accepted(verb, outcome) {
-            self.accepted.extend(command_names(verb));
+            self.accepted.extend(names);
         }
         self.accepted.len() > accepted_before
     }
 
     /// One sentence for each kind of command that was never accepted.
     pub fn gaps(&self) -> Vec<String> {
-        let missing = ALL_NAMES.iter().filter(|name| !self.accepted.contains(**name));
+        let cases = room_cases(&Verb::Tick(Tick), &Outcome::Done);
+        let expected = ALL_NAMES.iter().chain(cases.iter().map(|case| &case.0));
+        let missing = expected.filter(|name| !self.accepted.contains(**name));
         missing
             .map(|name| {
                 let stage = if self.generated.contains(*name) { "accepted" } else { "generated" };

@@ -10,6 +10,7 @@ use holdfast_engine::{Code, Night, Principal};
 
 use super::catalogue::acts;
 use super::holds::refuse;
+use super::rooms::Room;
 use super::{Booking, Hotel, Line, Model, money};
 use crate::world::answer::Answer;
 use crate::world::traffic::ZONES;
@@ -35,7 +36,7 @@ impl Booking {
 }
 
 /// The offset from UTC, in hours, of the hotel when the stay was made.
-fn hours(booking: &Booking) -> i64 {
+pub(super) fn hours(booking: &Booking) -> i64 {
     ZONES.iter().find(|zone| zone.0 == booking.hold.made_in.zone).unwrap().1
 }
 
@@ -48,22 +49,25 @@ fn today(booking: &Booking, now: u64) -> u16 {
     ((now as i64 + hours(booking) * HOUR as i64) / DAY as i64) as u16
 }
 
-impl Model {
-    fn fees(&self, booking: &Booking, fee: impl Fn(&Line, i64, &[i64]) -> i64) -> i64 {
-        let mut sum = 0;
-        for line in &booking.hold.lines {
-            let nightly = line.price.nightly.iter().map(|night| night * line.rooms);
-            sum += fee(line, line.total(), &nightly.collect::<Vec<_>>());
-        }
-        sum.min(booking.hold.total).max(booking.fee_floor)
+/// The fee for cancelling at an instant.
+fn fee_at(booking: &Booking, at: u64) -> i64 {
+    let hold = &booking.hold;
+    if !hold.rooms.is_empty() {
+        return hold.rooms.iter().map(|room| room.cancelling(at, hours(booking))).sum();
     }
+    let place = (hold.check_in, hours(booking));
+    let mut sum: i64 = 0;
+    for line in &hold.lines {
+        let nightly: Vec<i64> = line.price.nightly.iter().map(|night| night * line.rooms).collect();
+        sum += money::fee(&line.policy, place, at, (line.total(), nightly.as_slice()));
+    }
+    sum.min(hold.total).max(booking.fee_floor)
+}
 
+impl Model {
     /// The cancellation fee at this time.
     pub(super) fn cancellation_fee(&self, booking: &Booking) -> i64 {
-        let place = (booking.hold.check_in, hours(booking));
-        self.fees(booking, |line, total, nightly| {
-            money::fee(&line.policy, place, self.now, (total, nightly))
-        })
+        fee_at(booking, self.now)
     }
 
     pub(super) fn cancel(&mut self, verb: &Cancel, cause: Option<&Cause>) -> Answer {
@@ -168,12 +172,9 @@ impl Model {
         if self.now < midnight(&booking, booking.hold.check_in) || self.now > until {
             return Code::BookingState.into();
         }
-        let place = (booking.hold.check_in, hours(&booking));
         let minute = booking.hold.made_in.check_in_minute;
         let at = midnight(&booking, booking.hold.check_in) + u64::from(minute) * MINUTE;
-        let fee = self.fees(&booking, |line, total, nightly| {
-            money::fee(&line.policy, place, at, (total, nightly))
-        });
+        let fee = fee_at(&booking, at);
         let fee = match self.decide_fee(&mut booking, verb.principal, cause, fee, 0) {
             Ok(fee) => fee,
             Err(code) => return code.into(),
@@ -242,17 +243,15 @@ impl Model {
 
 pub(super) fn changed(id: BookingId, booking: &Booking) -> Answer {
     let Booking { hold, version, status, fee_floor, .. } = booking;
-    let lines = hold.lines.iter().map(|line| {
-        let plan = (line.room_type, line.rate_plan, line.rooms);
-        (plan, line.price.total(), line.price.nightly.clone())
-    });
     Answer::BookingChanged {
         id,
         version: *version,
         status: *status,
         nights: (hold.check_in, hold.check_out),
-        lines: lines.collect(),
+        rooms: hold.numbered_rooms().iter().map(Room::answer).collect(),
         total: hold.total,
+        price_of_stay: booking.price_of_stay(),
+        deposit: hold.deposit(),
         fee_floor: *fee_floor,
     }
 }

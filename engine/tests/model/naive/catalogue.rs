@@ -1,6 +1,8 @@
 //! Catalogue commands in the model.
 
-use holdfast_engine::catalogue::{HotelDraft, HotelStatus, RatePlanDraft, RoomTypeDraft};
+use holdfast_engine::catalogue::{
+    DateChanges, HotelDraft, HotelStatus, RatePlanDraft, RoomTypeDraft,
+};
 use holdfast_engine::command::{
     AddHotel, AddRatePlan, AddRoomType, ChangeHotel, ChangeRatePlan, ChangeRoomType, SetHotelStatus,
 };
@@ -167,8 +169,12 @@ impl Model {
         Answer::RoomType { ix: verb.room_type, version: room_type.version }
     }
 
+    fn accepts_plan(&self, draft: &RatePlanDraft) -> bool {
+        plan_is_right(draft) && (draft.date_changes == DateChanges::Always || self.has_rules(3))
+    }
+
     pub(super) fn add_rate_plan(&mut self, verb: &AddRatePlan) -> Answer {
-        if !plan_is_right(&verb.draft) {
+        if !self.accepts_plan(&verb.draft) {
             return Code::Malformed.into();
         }
         if !self.owns_room_type(verb.room_type.0, verb.principal) {
@@ -218,7 +224,7 @@ impl Model {
     }
 
     pub(super) fn change_rate_plan(&mut self, verb: &ChangeRatePlan) -> Answer {
-        if !plan_is_right(&verb.draft) {
+        if !self.accepts_plan(&verb.draft) {
             return Code::Malformed.into();
         }
         let plan = self.plans.get(verb.rate_plan.at()).filter(|plan| !plan.removed);

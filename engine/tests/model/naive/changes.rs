@@ -1,4 +1,5 @@
-//! Changes of bookings in the model: which rooms the guest already has, and which are new.
+//! Changes of bookings in the model: the steps that all rules share, and how rules 1 and 2 decide
+//! which rooms the guest already has. [`super::rooms`] decides under rules 3.
 
 use std::collections::BTreeMap;
 
@@ -9,14 +10,14 @@ use holdfast_engine::command::{HoldLine, Modify};
 use holdfast_engine::ids::RoomTypeIx;
 use holdfast_engine::money::Amount;
 use holdfast_engine::refusal::{Blocker, Layer, Reason};
-use holdfast_engine::stay::StayRequest;
+use holdfast_engine::stay::{RoomChange, StayRequest};
 use holdfast_engine::{Code, Night};
 
 use super::bookings::changed;
 use super::catalogue::acts;
-use super::holds::{join, party, price_changed, refuse, wish_of};
+use super::holds::{is_malformed_line, join, party, price_changed, refuse, wish_of};
 use super::promos::{self, Going};
-use super::{Booking, Hold, Line, Model, Price};
+use super::{Booking, Hold, Line, Model, Price, money};
 use crate::world::answer::Answer;
 
 /// A number of wanted rooms, and the line of the booking that already has them, if any.
@@ -53,14 +54,45 @@ fn rooms(lines: &[Line], wanted: Option<&[HoldLine]>) -> Vec<Rooms> {
     found
 }
 
+pub(super) fn agrees_price(wanted: &StayRequest) -> bool {
+    wanted.room.as_ref().is_some_and(|room| room.agreed_total.is_some())
+        || wanted.lines.iter().flatten().any(|line| line.agreed_total.is_some())
+}
+
+/// The earliest check-in that the booking has or that the request names.
+fn first_night(before: &Hold, wanted: &StayRequest) -> u16 {
+    let mut named = vec![wanted.check_in, wanted.room.as_ref().and_then(|room| room.check_in)];
+    named.extend(wanted.lines.iter().flatten().map(|line| line.stay.map(|stay| stay.check_in)));
+    named.into_iter().flatten().map(|night| night.0).fold(before.check_in, u16::min)
+}
+
 impl Model {
-    pub(super) fn modify(&mut self, verb: &Modify, cause: Option<&Cause>) -> Answer {
-        let (lines, guest) = (&verb.wanted.lines, &verb.guest);
-        let malformed = |lines: &Vec<HoldLine>| {
-            let odd = |line: &HoldLine| !(1..=1_000).contains(&line.quantity) || line.adults == 0;
-            lines.is_empty() || lines.len() > 16 || lines.iter().any(odd)
+    fn is_malformed_change(&self, verb: &Modify) -> bool {
+        let wanted = &verb.wanted;
+        let lines_max = if self.has_rules(3) { 64 } else { 16 };
+        let are_odd = |lines: &[HoldLine]| {
+            lines.is_empty() || lines.len() > lines_max || lines.iter().any(is_malformed_line)
         };
-        if lines.as_ref().is_some_and(malformed)
+        let is_odd = |room: &RoomChange| {
+            wanted.check_in.is_some()
+                || wanted.check_out.is_some()
+                || wanted.lines.is_some()
+                || room.adults == Some(0)
+                || room.agreed_total.is_some_and(|total| total.0 < 0)
+        };
+        let needs_staff = wanted.overrides || wanted.names_initiator || agrees_price(wanted);
+        let needs_rooms = needs_staff
+            || wanted.room.is_some()
+            || wanted.lines.iter().flatten().any(|line| line.stay.is_some());
+        wanted.lines.as_deref().is_some_and(are_odd)
+            || wanted.room.as_deref().is_some_and(is_odd)
+            || (needs_staff && !verb.principal.is_staff())
+            || (needs_rooms && !self.has_rules(3))
+    }
+
+    pub(super) fn modify(&mut self, verb: &Modify, cause: Option<&Cause>) -> Answer {
+        let guest = &verb.guest;
+        if self.is_malformed_change(verb)
             || guest.as_ref().is_some_and(|guest| guest.bytes.len() > 16_384)
         {
             return Code::Malformed.into();
@@ -78,12 +110,17 @@ impl Model {
         if guest.as_ref().is_some_and(|sealed| !self.has_room_for_guest(sealed.guest)) {
             return Code::CapacityReached.into();
         }
-        let first =
-            verb.wanted.check_in.map_or(u16::MAX, |night| night.0).min(booking.hold.check_in);
+        let first = first_night(&booking.hold, &verb.wanted);
         let now =
             self.time_of_sale(&self.hotels[booking.hold.hotel as usize], verb.principal, first);
-        let hold = match self.terms_after(&booking, &verb.wanted, now) {
-            Ok(hold) => hold,
+        let decided = if self.has_rules(3) {
+            self.change_rooms(&booking, &verb.wanted, cause, now)
+                .map(|(hold, fee)| (hold, Some(fee)))
+        } else {
+            self.terms_after(&booking, &verb.wanted, now).map(|hold| (hold, None))
+        };
+        let (hold, fee_of_rooms) = match decided {
+            Ok(decided) => decided,
             Err(answer) => return answer,
         };
         if let Some(no) = self.change_over_quota(verb.principal, &booking, &hold) {
@@ -92,8 +129,11 @@ impl Model {
         if verb.expected_total.is_some_and(|expected| expected != Amount(hold.total)) {
             return price_changed(hold.total);
         }
-        let fee_floor = match self.decide_fee_floor(&mut booking, verb.principal, cause, hold.total)
-        {
+        let fee_floor = match fee_of_rooms {
+            Some(fee) => self.note_change(&mut booking, verb, cause, fee).map(|()| fee.floor),
+            None => self.decide_fee_floor(&mut booking, verb.principal, cause, hold.total),
+        };
+        let fee_floor = match fee_floor {
             Ok(fee_floor) => fee_floor,
             Err(code) => return code.into(),
         };
@@ -143,7 +183,7 @@ impl Model {
         }
         let mut going = self.going(before, &after);
         let mut lines = self.lines_after((before, going), &after, &rooms)?;
-        if going.discount.is_some() && !self.affords(before, &lines) {
+        if going.discount.is_some() && !self.affords(before, promos::off(&lines)) {
             going.discount = None;
             lines = self.lines_after((before, going), &after, &rooms)?;
         }
@@ -257,6 +297,7 @@ impl Model {
         let shares = self.shares(hotel, after.check_in, before.taxes);
         let all = vec![shares; after.nights().len()];
         let today = |nights| self.listed(wish, before.hotel, nights);
+        let extra = money::extra(hotel, plan, &wish.children);
         let fresh = Line {
             room_type: wish.room_type.0,
             rate_plan: wish.rate_plan.0,
@@ -265,6 +306,11 @@ impl Model {
             price: Price::of(Vec::new(), plan.tax_inclusive, shares),
             policy: plan.policy.as_ref().clone(),
             deposit: plan.deposit,
+            extras: vec![extra; all.len()],
+            meals: None,
+            date_changes: plan.date_changes,
+            supplements: Vec::new(),
+            is_agreed: false,
         };
         let Some(own) = rooms.kept.map(|at| &before.lines[at]) else {
             let listed = today(after.nights())?;
@@ -309,6 +355,13 @@ impl Model {
         };
         let shares = after.nights().map(own_shares).collect();
         let price = Price::less(listed, off, own.price.inclusive, shares);
-        Some(Line { price, ..own })
+        // A converted price does not show the children's part.
+        let extra_on = |night: u16| match kept.contains(&night) {
+            true => own.extras[usize::from(night - before.check_in)],
+            false if plan.tax_inclusive == own.price.inclusive => extra,
+            false => 0,
+        };
+        let extras = after.nights().map(extra_on).collect();
+        Some(Line { price, extras, ..own })
     }
 }

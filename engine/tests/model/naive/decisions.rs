@@ -2,11 +2,13 @@
 //! lower it.
 
 use holdfast_engine::booking::cause::{Cause, Decision, Initiator, Reason};
-use holdfast_engine::command::{Act, Decide};
+use holdfast_engine::command::{Act, Decide, Modify};
 use holdfast_engine::money::Amount;
 use holdfast_engine::{Code, Principal};
 
 use super::catalogue::acts;
+use super::changes::agrees_price;
+use super::rooms::ChangeFee;
 use super::{Booking, Model};
 use crate::world::answer::Answer;
 
@@ -39,24 +41,55 @@ impl Model {
         of_others: i64,
     ) -> Result<i64, Code> {
         let Some(cause) = cause else { return Ok(of_policy) };
-        let is_guests_wish = cause.initiator == Initiator::Guest;
-        let needs_staff = !is_guests_wish || cause.fee.is_some();
+        let most = if cause.initiator == Initiator::Guest { of_policy } else { of_others };
+        let fee = most.min(cause.fee.map_or(i64::MAX, |fee| fee.0));
+        booking.decision =
+            Some(self.decision_of(booking, principal, cause, fee, of_policy - fee)?);
+        Ok(fee)
+    }
+
+    /// Notes the decision about a change under rules 3 in the booking.
+    pub(super) fn note_change(
+        &self,
+        booking: &mut Booking,
+        verb: &Modify,
+        cause: Option<&Cause>,
+        fee: ChangeFee,
+    ) -> Result<(), Code> {
+        let Some(cause) = cause else { return Ok(()) };
+        let waived = fee.of_policy - fee.charged;
+        booking.decision = Some(Decision {
+            overrides: verb.wanted.overrides,
+            agrees_price: agrees_price(&verb.wanted),
+            is_free_upgrade: fee.is_free_upgrade,
+            ..self.decision_of(booking, verb.principal, cause, fee.shown, waived)?
+        });
+        Ok(())
+    }
+
+    /// Refused unless the principal may name this cause, and expects the fee that is shown.
+    fn decision_of(
+        &self,
+        booking: &Booking,
+        principal: Principal,
+        cause: &Cause,
+        shown: i64,
+        waived: i64,
+    ) -> Result<Decision, Code> {
+        let needs_staff = cause.initiator != Initiator::Guest || cause.fee.is_some();
         if needs_staff && !acts(principal, self.hotels[booking.hold.hotel as usize].partner) {
             return Err(Code::NotFound);
         }
-        let most = if is_guests_wish { of_policy } else { of_others };
-        let fee = most.min(cause.fee.map_or(i64::MAX, |fee| fee.0));
-        if cause.expected_fee.is_some_and(|expected| expected.0 != fee) {
+        if cause.expected_fee.is_some_and(|expected| expected.0 != shown) {
             return Err(Code::PriceChanged);
         }
-        booking.decision = Some(Decision {
+        Ok(Decision {
             version: booking.version + 1,
             initiator: cause.initiator,
-            waived: Amount(of_policy - fee),
+            waived: Amount(waived),
             reason: cause.reason.clone(),
             ..Decision::default()
-        });
-        Ok(fee)
+        })
     }
 
     /// The least that cancelling costs after a change to a new total. The fee of a change is what is

@@ -15,6 +15,7 @@ use holdfast_engine::{Code, Night, Principal};
 
 use super::catalogue::acts;
 use super::ledger::Ledger;
+use super::parties::occupants;
 use super::{Booking, Hold, Hotel, Line, Model, Price, money, promos};
 use crate::world::MINUTE;
 use crate::world::answer::{Answer, No};
@@ -36,7 +37,7 @@ pub(super) fn wish_of(line: &Line) -> HoldLine {
         adults: line.party.0,
         children: line.party.1.clone(),
         quote: None,
-        agreed_total: None,
+        agreed_total: line.is_agreed.then(|| Amount(line.price.total())),
         stay: None,
     }
 }
@@ -46,6 +47,21 @@ pub(super) fn party(line: &HoldLine) -> (u8, Vec<u8>) {
     let mut children = line.children.clone();
     children.sort_unstable();
     (line.adults, children)
+}
+
+pub(super) fn is_malformed_line(line: &HoldLine) -> bool {
+    !(1..=1_000).contains(&line.quantity)
+        || line.adults == 0
+        || line.agreed_total.is_some_and(|total| total.0 < 0)
+}
+
+fn overrides(wish: &Wish) -> bool {
+    wish.sale.as_ref().is_some_and(|sale| sale.overrides)
+}
+
+/// Whether it asks for something that needs both staff and rules 3.
+fn has_exceptions(wish: &Wish) -> bool {
+    overrides(wish) || wish.lines.iter().any(|line| line.agreed_total.is_some())
 }
 
 pub(super) fn price_changed(total: i64) -> Answer {
@@ -76,10 +92,8 @@ impl Model {
         let malformed = wish.lines.is_empty()
             || wish.lines.len() > 16
             || !(1..=900).contains(&wish.ttl_s)
-            || wish
-                .lines
-                .iter()
-                .any(|line| !(1..=1_000).contains(&line.quantity) || line.adults == 0);
+            || wish.lines.iter().any(|line| is_malformed_line(line) || line.stay.is_some())
+            || (has_exceptions(wish) && !wish.principal.is_staff());
         if malformed {
             return Code::Malformed.into();
         }
@@ -103,6 +117,9 @@ impl Model {
         wish: &Wish,
         over_quota: impl Fn() -> Option<No>,
     ) -> Result<(Vec<Line>, i64), Answer> {
+        if has_exceptions(wish) && !self.has_rules(3) {
+            return Err(Code::Malformed.into());
+        }
         let hotel = self.hotels.get(wish.hotel.at()).ok_or(Code::NotFound)?;
         if wish.principal.is_staff() && !acts(wish.principal, hotel.partner) {
             return Err(Code::NotFound.into());
@@ -148,6 +165,7 @@ impl Model {
             check_in: wish.stay.check_in.0,
             check_out: wish.stay.check_out.0,
             lines,
+            rooms: Vec::new(),
             wish: wish.clone(),
             total,
             reference: wish.client_reference.clone(),
@@ -188,9 +206,10 @@ impl Model {
         let (check_in, check_out) = (wish.stay.check_in.0, wish.stay.check_out.0);
         let today =
             Self::date_at(hotel, self.time_of_sale(hotel, wish.principal, wish.stay.check_in.0));
+        let longest = if overrides(wish) { 365 } else { hotel.draft.max_stay };
         if check_out <= check_in {
             Some(Code::StayTooShort)
-        } else if check_out - check_in > hotel.draft.max_stay {
+        } else if check_out - check_in > longest {
             Some(Code::StayTooLong)
         } else if check_in < today {
             Some(Code::StayInPast)
@@ -236,6 +255,7 @@ impl Model {
                 }
             }
         }
+        found.retain(|blocker| !(overrides(wish) && can_be_overridden(blocker.reason)));
         Some(found)
     }
 
@@ -287,38 +307,19 @@ impl Model {
             return None;
         }
         let hotel = &self.hotels[hotel as usize];
-        let mut found = Vec::new();
-        let mut add = |reason, layer, night| {
-            found.push(Blocker { reason, layer, night: Night(night) });
-        };
-        let (adults, children) = money::guests(&hotel.draft, line.adults, &line.children);
-        let is_small = adults > room_type.draft.max_adults.into()
-            || children > room_type.draft.max_children.into()
-            || adults + children > room_type.draft.max_occupancy.into();
-        if is_small {
-            add(Reason::TooManyGuests, Layer::RoomType(line.room_type), check_in);
-        }
+        let layer = Layer::RatePlan(line.rate_plan);
+        let mut found = self.party_blockers(line.rate_plan.0, &party(line), check_in..check_out);
         for (reason, night) in self.rate_reasons(hotel, line.rate_plan, (check_in, check_out), now)
         {
-            add(reason, Layer::RatePlan(line.rate_plan), night);
+            found.push(Blocker { reason, layer, night: Night(night) });
         }
-        for night in (check_in..check_out).filter(|_| !is_small) {
-            if let Some(Err(reason)) = self.price_of(line, hotel, night) {
-                add(reason, Layer::RatePlan(line.rate_plan), night);
-            }
+        if line.agreed_total.is_some() {
+            found.retain(|blocker| {
+                blocker.layer != layer
+                    || !matches!(blocker.reason, Reason::NoPrice | Reason::TooManyGuests)
+            });
         }
         Some(found)
-    }
-
-    /// The price of a night for one room of a line, or why the party has none. `None` if the night
-    /// has no price for anybody.
-    fn price_of(&self, line: &HoldLine, hotel: &Hotel, night: u16) -> Option<Result<i64, Reason>> {
-        let rate = self.rate(line.rate_plan.0, night);
-        let (listed, dated) = (rate.price?, rate.occupancy);
-        let plan = &self.plans[line.rate_plan.at()].draft;
-        let max_adults = self.room_types[line.room_type.at()].draft.max_adults;
-        let adults = money::guests(&hotel.draft, line.adults, &line.children).0;
-        Some(money::for_adults(plan, (adults, max_adults), listed, &dated))
     }
 
     pub(super) fn duplicate(&self, wish: &Wish) -> Option<No> {
@@ -346,18 +347,36 @@ impl Model {
         let nights = wish.stay.check_in.0..wish.stay.check_out.0;
         let hotel = &self.hotels[wish.hotel.at()].draft;
         let shares = self.shares(hotel, nights.start, self.taxes.len());
-        let listed = self.listed(line, wish.hotel.0, nights).unwrap();
-        let nights = listed.len();
-        let discount = self.promo_of(wish).map(|promo| promo.draft.discount).or(free(wish));
-        let off = promos::off_all(&listed, discount);
+        let shares = vec![shares; nights.len()];
+        let mut extras = vec![0; nights.len()];
+        let mut supplements = Vec::new();
+        let price = if let Some(total) = line.agreed_total {
+            let listed = money::by_night(total.0, &vec![1; nights.len()]);
+            Price::less(listed, Vec::new(), true, shares)
+        } else {
+            extras.fill(money::extra(hotel, plan, &line.children));
+            let guests = occupants(hotel, &party(line));
+            for night in nights.clone().filter(|_| self.has_rules(3)) {
+                supplements.push(self.sold_supplements(line.rate_plan.0, night, &guests));
+            }
+            let listed = self.listed(line, wish.hotel.0, nights).unwrap();
+            let discount = self.promo_of(wish).map(|promo| promo.draft.discount).or(free(wish));
+            let off = promos::off_all(&listed, discount);
+            Price::less(listed, off, plan.tax_inclusive, shares)
+        };
         Line {
             room_type: line.room_type.0,
             rate_plan: line.rate_plan.0,
             rooms: line.quantity.into(),
             party: party(line),
-            price: Price::less(listed, off, plan.tax_inclusive, vec![shares; nights]),
+            price,
             policy: plan.policy.as_ref().clone(),
             deposit: plan.deposit,
+            extras,
+            meals: self.has_rules(3).then_some(plan.meal_plan),
+            date_changes: plan.date_changes,
+            supplements,
+            is_agreed: line.agreed_total.is_some(),
         }
     }
 
@@ -371,7 +390,10 @@ impl Model {
         let hotel = &self.hotels[hotel as usize];
         let plan = &self.plans[line.rate_plan.at()].draft;
         let extra = money::extra(&hotel.draft, plan, &line.children);
-        let price = |night| self.price_of(line, hotel, night)?.ok();
+        let price = |night| {
+            let listed = self.rate(line.rate_plan.0, night).price?;
+            self.adults_price(line.rate_plan.0, night, listed, &party(line)).ok()
+        };
         nights.try_fold(Vec::new(), |mut prices, night| {
             prices.push(price(night)? + extra);
             Some(prices)
@@ -571,6 +593,11 @@ pub(super) fn over(status: Status) -> Answer {
 fn is_restriction(reason: &Reason) -> bool {
     let rooms = matches!(reason, Reason::Insufficient { .. } | Reason::BlockInsufficient { .. });
     !rooms && !reason.is_promo() && !matches!(reason, Reason::TooManyGuests)
+}
+
+/// Whether it is a closure or a rule about the stay.
+pub(super) fn can_be_overridden(reason: Reason) -> bool {
+    is_restriction(&reason) && !matches!(reason, Reason::HotelNotLive | Reason::NoPrice)
 }
 
 /// The discount of a complimentary stay.

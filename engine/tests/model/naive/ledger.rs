@@ -9,7 +9,7 @@ use holdfast_engine::ids::BookingId;
 use holdfast_engine::money::Amount;
 
 use super::bookings::changed;
-use super::{Booking, Model, money};
+use super::{Booking, Model};
 use crate::world::answer::Answer;
 
 const FIRST_KINDS: [Kind; 4] = [Kind::Capture, Kind::Charge, Kind::Refund, Kind::Dispute];
@@ -154,18 +154,17 @@ impl Ledger {
 impl Booking {
     /// Whether it is neither cancelled nor over, and its guest owes more than `later`.
     pub fn owes_stay_beyond(&self, later: i64) -> bool {
-        let debts = self.ledger.debts(self.hold.total.max(self.fee_floor));
+        let debts = self.ledger.debts(self.price_of_stay());
         self.is_active() && debts.to_guest == 0 && debts.by_guest > later
     }
 
-    fn is_active(&self) -> bool {
+    pub fn is_active(&self) -> bool {
         matches!(self.status, Status::Confirmed | Status::CheckedIn)
     }
 
     pub fn has_unpaid_change(&self) -> bool {
-        let deposits =
-            self.hold.lines.iter().filter(|_| !self.ledger.is_paid_at_hotel).map(money::deposit);
-        let later = self.hold.total.max(self.fee_floor) - deposits.sum::<i64>();
+        let deposit = if self.ledger.is_paid_at_hotel { 0 } else { self.hold.deposit() };
+        let later = self.price_of_stay() - deposit;
         let mut steps = self.ledger.steps.iter();
         let is_charged =
             steps.any(|step| (step.kind, step.state) == (Kind::Charge, State::Pending));
@@ -177,13 +176,13 @@ impl Booking {
         let ledger = &self.ledger;
         let price = match self.status {
             Status::Cancelled(end) | Status::NoShow(end) => end.fee.0,
-            _ => self.hold.total.max(self.fee_floor),
+            _ => self.price_of_stay(),
         };
         let due_at_check_out = match self.status {
             Status::Cancelled(_) | Status::NoShow(_) | Status::CheckedOut(_) => 0,
             _ if ledger.has_balance_date => 0,
             _ if ledger.is_paid_at_hotel => price,
-            _ => price - self.hold.lines.iter().map(money::deposit).sum::<i64>(),
+            _ => price - self.hold.deposit(),
         };
         let debts = ledger.debts(price);
         debts.to_guest > 0
@@ -254,7 +253,7 @@ impl Model {
 
     pub(super) fn record_agreed_price(&mut self, id: BookingId) -> Answer {
         let Some(booking) = self.bookings.get_mut(&id) else { return Code::NotFound.into() };
-        let price = Amount(booking.hold.total.max(booking.fee_floor));
+        let price = Amount(booking.price_of_stay());
         booking.ledger.agreed = booking.ledger.agreed.or(Some(price));
         booking.ledger.revision += 1;
         Answer::Done

@@ -262,13 +262,17 @@ pub fn by_night(total: i64, weights: &[i64]) -> Vec<i64> {
 
 /// What is due at booking for all rooms of a line.
 pub fn deposit(line: &Line) -> i64 {
-    let total = line.total();
-    let due = match line.deposit {
+    let nightly: Vec<i64> = line.price.nightly.iter().map(|night| night * line.rooms).collect();
+    deposit_of(line.deposit, &nightly)
+}
+
+/// What is due at booking for nights with these totals.
+pub fn deposit_of(rule: Deposit, nightly: &[i64]) -> i64 {
+    let total: i64 = nightly.iter().sum();
+    let due = match rule {
         Deposit::Whole => total,
         Deposit::PercentBp(share) => half_up(total * i64::from(share), 10_000),
-        Deposit::Nights(count) => {
-            line.price.nightly.iter().take(count.into()).map(|night| night * line.rooms).sum()
-        }
+        Deposit::Nights(count) => nightly.iter().take(count.into()).sum(),
         Deposit::Fixed(amount) => amount.0,
     };
     due.min(total)

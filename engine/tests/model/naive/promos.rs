@@ -1,6 +1,8 @@
 //! Promotions in the model. No totals are stored: uses are the sum over the holds that have not
 //! expired and the bookings that were not cancelled.
 
+use std::ops::Range;
+
 use holdfast_engine::booking;
 use holdfast_engine::command::{AddPromo, ChangePromo, Hold as Wish, RemovePromo};
 use holdfast_engine::ids::{HotelIx, PartnerId, PromoId};
@@ -240,10 +242,25 @@ impl Model {
         Going { lost: false, discount }
     }
 
+    pub(super) fn promo_taken_by(&self, hold: &Hold) -> Option<&Promo> {
+        let taken = hold.promo?;
+        self.promos.iter().find(|promo| promo.id == taken.promo)
+    }
+
+    /// Under rules 3, the discount of what a room with this stay takes, apart from the money cap.
+    pub(super) fn discount_for(&self, hold: &Hold, stay: Range<u16>) -> Option<Discount> {
+        let Some(promo) = self.promo_taken_by(hold) else { return hold.free };
+        let hotel = &self.hotels[hold.hotel as usize];
+        let sold_at = self.time_of_sale_at(hotel, hold.principal, hold.check_in, hold.created);
+        let place = (HotelIx(hold.hotel), hotel);
+        let blockers = promo.blockers(place, (stay.start, stay.end), Self::date_at(hotel, sold_at));
+        (!promo.removed && blockers.is_empty()).then_some(promo.draft.discount)
+    }
+
     /// Whether the money cap allows the discount of a changed booking.
-    pub(super) fn affords(&self, before: &Hold, lines: &[Line]) -> bool {
+    pub(super) fn affords(&self, before: &Hold, off: i64) -> bool {
         let Some(taken) = before.promo else { return true };
-        let more = off(lines) - taken.off;
+        let more = off - taken.off;
         let [reserved, committed] = self.used(taken.promo);
         let promo = self.promos.iter().find(|promo| promo.id == taken.promo);
         let most = promo.and_then(|promo| promo.draft.money_max);

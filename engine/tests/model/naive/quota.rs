@@ -18,8 +18,7 @@ pub(super) fn size_of_wish(wish: &Wish) -> Size {
 }
 
 fn size_of_stay(stay: &Hold) -> Size {
-    let rooms: i64 = stay.lines.iter().map(|line| line.rooms).sum();
-    [0, rooms, rooms * stay.nights().len() as i64]
+    [0, stay.room_count() as i64, stay.nightly_plans().len() as i64]
 }
 
 /// A guest's quota is for all hotels, and an agent's for each.

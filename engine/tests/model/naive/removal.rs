@@ -8,7 +8,7 @@ use holdfast_engine::refusal::{Blocker, Layer, Reason};
 use holdfast_engine::{Code, Night, Principal};
 
 use super::catalogue::acts;
-use super::{Line, Model, Plan};
+use super::{Model, Plan};
 use crate::world::answer::{Answer, No};
 
 impl Model {
@@ -23,16 +23,17 @@ impl Model {
         !plan.removed && parent.is_some_and(meant)
     }
 
-    fn in_use(&self, hotel: u32, meant: impl Fn(&Line) -> bool) -> Option<No> {
+    /// The holds and bookings on a plan that `meant` accepts.
+    fn in_use(&self, hotel: u32, meant: impl Fn(u32) -> bool) -> Option<No> {
         let today = self.today_at(&self.hotels[hotel as usize]);
         let bookings = self.bookings.iter().filter(|(_, booking)| {
             matches!(booking.status, Status::Confirmed | Status::CheckedIn)
                 && booking.hold.check_out > today
-                && booking.hold.lines.iter().any(&meant)
+                && booking.hold.nightly_plans().into_iter().any(&meant)
         });
         let bookings: Vec<_> = bookings.map(|(id, _)| *id).take(20).collect();
         let mut holds = self.holds.values().filter(|hold| hold.holds_at(self.now));
-        let held = holds.any(|hold| hold.lines.iter().any(&meant));
+        let held = holds.any(|hold| hold.nightly_plans().into_iter().any(&meant));
         let free = bookings.is_empty() && !held;
         (!free).then(|| No { bookings, ..Code::InUse.into() })
     }
@@ -76,7 +77,8 @@ impl Model {
         }
         let hotel = self.room_types[ix.at()].hotel;
         if !self.room_types[ix.at()].removed {
-            if let Some(no) = self.in_use(hotel, |line| line.room_type == ix.0) {
+            let is_own = |plan: u32| self.plans[plan as usize].room_type == ix.0;
+            if let Some(no) = self.in_use(hotel, is_own) {
                 return Answer::Refused(no);
             }
             let today = self.today_at(&self.hotels[hotel as usize]);
@@ -108,7 +110,7 @@ impl Model {
         };
         let hotel = self.room_types[room_type as usize].hotel;
         if !self.plans[ix.at()].removed {
-            if let Some(no) = self.in_use(hotel, |line| line.rate_plan == ix.0) {
+            if let Some(no) = self.in_use(hotel, |plan| plan == ix.0) {
                 return Answer::Refused(no);
             }
             let derived =

@@ -10,6 +10,7 @@ mod inventory;
 mod ledger;
 mod purchases;
 mod registry;
+mod rooms;
 
 use std::collections::{BTreeMap, VecDeque};
 
@@ -90,6 +91,9 @@ impl ServerTraffic {
         }
         if let Some(along) = self.scheduled.remove(&self.steps) {
             self.queue.push_back(Command::plain(transaction(along)));
+        }
+        if self.queue.is_empty() {
+            self.enqueue_room_request(dice, reader, now);
         }
         if self.queue.is_empty() && dice.one_in(4) {
             for verb in self.request(dice, reader, now) {

@@ -2,6 +2,7 @@
 //! `guest` and `staff` choose the commands, and `door` does what the server does before the log.
 
 mod guest;
+mod rooms;
 mod staff;
 
 use std::sync::Arc;

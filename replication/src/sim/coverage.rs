@@ -6,7 +6,10 @@
 use std::collections::BTreeSet;
 
 use holdfast_engine::command::Cold;
+use holdfast_engine::hold::Terms;
 use holdfast_engine::{Code, Command, Outcome, Verb};
+
+use super::hotel::DEARER_PLAN;
 
 macro_rules! commands {
     ($($pattern:pat,)*) => {
@@ -36,6 +39,16 @@ commands! {
 const LATE_SWITCH: &str = "a switch of versions after a booking";
 const COLD_ANSWER: &str = "a repeated request whose answer is cold";
 
+type TermsCheck = fn(&Terms) -> bool;
+
+/// What some changed booking must have.
+const ROOM_CASES: [(&str, TermsCheck); 4] = [
+    ("a line with its own dates", |terms| terms.dated_lines().any(|it| it.0 != terms.stay())),
+    ("a moved room", |terms| terms.lines.iter().any(|line| line.rate_plan == DEARER_PLAN)),
+    ("a room that is given up", |terms| terms.room(1).is_some_and(|room| room.is_given_up)),
+    ("an agreed price", |terms| terms.lines.iter().any(|line| line.is_agreed)),
+];
+
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Coverage {
     pub seen: BTreeSet<&'static str>,
@@ -45,13 +58,18 @@ pub(crate) struct Coverage {
 impl Coverage {
     /// Everything that a few seeds must see between them.
     pub fn required() -> Vec<&'static str> {
-        COMMANDS.iter().copied().chain([LATE_SWITCH, COLD_ANSWER]).collect()
+        let room_cases = ROOM_CASES.map(|(name, _)| name);
+        COMMANDS.iter().copied().chain([LATE_SWITCH, COLD_ANSWER]).chain(room_cases).collect()
     }
 
     /// Called once for each entry.
     pub fn note(&mut self, commands: &[Command], outcomes: &[Outcome]) {
         for (command, outcome) in commands.iter().zip(outcomes) {
             self.has_booking |= matches!(outcome, Outcome::Booked(_));
+            if let Outcome::BookingChanged(booking) = outcome {
+                let met = ROOM_CASES.into_iter().filter(|(_, is_met)| is_met(&booking.terms));
+                self.seen.extend(met.map(|(name, _)| name));
+            }
             self.seen.extend(match (&command.verb, outcome) {
                 (Verb::SetVersion(_), Outcome::Done) if self.has_booking => Some(LATE_SWITCH),
                 (Verb::Hold(_), Outcome::Cold(_)) => Some(COLD_ANSWER),

@@ -5,7 +5,8 @@ use std::ops::Range;
 
 use holdfast_engine::ari::{Change, Line, OnConflict, Target};
 use holdfast_engine::catalogue::{
-    Deposit, HotelStatus, MealPlan, Occupancies, Policy, RatePlanDraft, StayRules,
+    Adjustment, DateChanges, Deposit, Derivation, HotelStatus, MealPlan, Occupancies, Policy,
+    RatePlanDraft, StayRules,
 };
 use holdfast_engine::civil::DAY_MS;
 use holdfast_engine::command::{
@@ -27,6 +28,8 @@ pub(crate) const PARTNER: PartnerId = PartnerId(1);
 pub(crate) const ADMIN: Principal = Principal::Admin(1);
 pub(crate) const HOTEL: HotelIx = HotelIx(0);
 pub(crate) const ROOM_TYPE: RoomTypeIx = RoomTypeIx(0);
+/// A second plan of the room type, to which guests move.
+pub(crate) const DEARER_PLAN: RatePlanIx = RatePlanIx(1);
 /// Nights that are on sale.
 pub(crate) const NIGHTS: u16 = 3;
 /// Longest lifetime of a hold here, in seconds.
@@ -69,6 +72,8 @@ pub(crate) fn hold(key: u128, nights: Range<u16>, quantity: u16, ttl_s: u32) -> 
         adults: 2,
         children: Vec::new(),
         quote: None,
+        agreed_total: None,
+        stay: None,
     };
     Hold {
         id: HoldId(key),
@@ -101,6 +106,7 @@ pub(crate) fn rate_plan_draft() -> RatePlanDraft {
         price_max: None,
         occupancy: Occupancies::default(),
         derived_from: None,
+        date_changes: DateChanges::Always,
     }
 }
 
@@ -131,6 +137,7 @@ pub(crate) fn founding(rooms: u16) -> Vec<Command> {
         verbs.extend(Versioned::ALL.map(newest));
         verbs.push(keep_few_answers());
     }
+    let dearer = Derivation { parent: RatePlanIx(0), by: Adjustment::PercentBp(1_000) };
     verbs.extend([
         Verb::AddPartner(AddPartner { id: PARTNER, name: "P".into() }),
         Verb::AddHotel(AddHotel { id: HotelId(1), partner: PARTNER, draft: hotel_draft() }),
@@ -142,6 +149,12 @@ pub(crate) fn founding(rooms: u16) -> Vec<Command> {
             room_type: ROOM_TYPE,
             principal,
             draft: rate_plan_draft(),
+        }),
+        Verb::AddRatePlan(AddRatePlan {
+            id: RatePlanId(3),
+            room_type: ROOM_TYPE,
+            principal,
+            draft: RatePlanDraft { derived_from: Some(dearer), ..rate_plan_draft() },
         }),
         Verb::Allot(Allot {
             principal,

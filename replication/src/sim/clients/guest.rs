@@ -15,7 +15,6 @@ use holdfast_engine::ids::{BookingId, HoldId, WaitId};
 use holdfast_engine::limits::TRANSFER_WINDOW_S_MAX;
 use holdfast_engine::money::Amount;
 use holdfast_engine::registry::{Key, Value};
-use holdfast_engine::stay::StayRequest;
 use holdfast_engine::{Feature, Outcome, Verb};
 
 use super::{Client, Ended};
@@ -28,6 +27,7 @@ impl Client {
     /// Holds rooms, and then pays for, releases or forgets the hold.
     pub(super) async fn stay(&mut self) {
         let request = self.hold_request();
+        let request = self.with_exceptions(request);
         let hold = request.id;
         let ended = self.ask(hold.0, Verb::Hold(request.clone())).await;
         let total = match (&ended, ended.outcome()) {
@@ -156,7 +156,7 @@ impl Client {
         }))
     }
 
-    /// May capture the payment, move the stay, or take steps at the desk and undo them.
+    /// May capture the payment, change the stay, or take steps at the desk and undo them.
     async fn use_booking(&mut self, booked: &Booking) {
         let booking = booked.id;
         let principal = ADMIN;
@@ -170,12 +170,8 @@ impl Client {
                 self.send(verb).await;
             }
             1 => {
-                let Hold { stay, lines, .. } = self.hold_request();
-                let wanted = StayRequest {
-                    check_in: Some(stay.check_in),
-                    check_out: Some(stay.check_out),
-                    lines: Some(lines),
-                };
+                let other = self.hold_request();
+                let wanted = self.change_request(&booked.terms, &other);
                 let modify = Modify {
                     booking,
                     principal,

@@ -5,6 +5,7 @@
 
 use holdfast_engine::Verb;
 use holdfast_engine::block::{BlockDraft, BlockLine};
+use holdfast_engine::catalogue::{DateChanges, RatePlanDraft};
 use holdfast_engine::command::{
     AddBlock, AddPromo, AddRatePlan, AddRoomType, Archive, ChangeBlock, ChangeHotel, ChangePromo,
     ChangeRatePlan, ChangeRoomType, ReleaseBlock, RemovePromo, RemoveRatePlan, RemoveRoomType,
@@ -51,21 +52,22 @@ fn block() -> Vec<Verb> {
     ]
 }
 
-/// A second room type and rate plan, which nobody books, so that they can be removed.
+/// Another room type and rate plan, which nobody books, so that they can be removed.
 fn catalogue() -> Vec<Verb> {
     let hotel = HOTEL;
     let room_type = RoomTypeIx(1);
-    let rate_plan = RatePlanIx(1);
+    let rate_plan = RatePlanIx(2);
     let principal = ADMIN;
     let version = None;
     let room = room_type_draft;
     let plan = rate_plan_draft;
+    let fixed = RatePlanDraft { date_changes: DateChanges::WhileFree, ..plan() };
     vec![
         Verb::ChangeHotel(ChangeHotel { hotel, principal, version, draft: hotel_draft() }),
         Verb::AddRoomType(AddRoomType { id: RoomTypeId(2), hotel, principal, draft: room() }),
         Verb::AddRatePlan(AddRatePlan { id: RatePlanId(2), room_type, principal, draft: plan() }),
         Verb::ChangeRoomType(ChangeRoomType { room_type, principal, version, draft: room() }),
-        Verb::ChangeRatePlan(ChangeRatePlan { rate_plan, principal, version, draft: plan() }),
+        Verb::ChangeRatePlan(ChangeRatePlan { rate_plan, principal, version, draft: fixed }),
         Verb::RemoveRatePlan(RemoveRatePlan { rate_plan, principal }),
         Verb::RemoveRoomType(RemoveRoomType { room_type, principal }),
     ]

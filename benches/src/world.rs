@@ -6,8 +6,8 @@
 
 use holdfast_engine::ari::{Change, Line, OnConflict, Target};
 use holdfast_engine::catalogue::{
-    AgeBands, Deposit, HotelDraft, HotelStatus, MealPlan, Occupancies, Penalty, Policy,
-    RatePlanDraft, RoomTypeDraft, StayRules, TaxProfile, Text, Tier,
+    AgeBands, DateChanges, Deposit, HotelDraft, HotelStatus, MealPlan, Occupancies, Penalty,
+    Policy, RatePlanDraft, RoomTypeDraft, StayRules, TaxProfile, Text, Tier,
 };
 use holdfast_engine::command::{
     AddHotel, AddPartner, AddRatePlan, AddRoomType, Allot, Genesis, Hold, HoldLine, SetHotelStatus,
@@ -238,6 +238,7 @@ fn rate_plan_draft(nth: u32) -> RatePlanDraft {
         deposit: Deposit::Whole,
         occupancy: Occupancies::default(),
         derived_from: None,
+        date_changes: DateChanges::Always,
     }
 }
 
@@ -278,6 +279,8 @@ impl Requests {
                 adults: 2,
                 children: Vec::new(),
                 quote: None,
+                agreed_total: None,
+                stay: None,
             }],
             ttl_s: 300,
             expected_total: None,

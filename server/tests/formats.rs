@@ -6,6 +6,7 @@
 mod coverage;
 mod recording;
 mod releases;
+mod rooms;
 
 use std::collections::BTreeMap;
 use std::fs;

@@ -36,6 +36,7 @@ use holdfast_api_types::problem::{Problem, codes};
 use holdfast_api_types::promo::PromoBody;
 use holdfast_api_types::rate_plan::RatePlanBody;
 use holdfast_api_types::receipt::{ReceiptBody, SellerBody, VoidBody};
+use holdfast_api_types::room::RoomChangeBody;
 use holdfast_api_types::room_type::RoomTypeBody;
 use holdfast_api_types::saved_search::SavedSearchBody;
 use holdfast_api_types::search::availability::AvailabilityBody;
@@ -145,6 +146,7 @@ fn read(name: &[u8], body: &[u8]) -> Result<bool, Problem> {
         b"RegisterBody" => _ = parse::<RegisterBody>(body)?.check(Language::En)?,
         b"ResetBody" => _ = password(&parse::<ResetBody>(body)?.password)?,
         b"ReturnBody" => _ = parse::<ReturnBody>(body)?.check()?,
+        b"RoomChangeBody" => _ = parse::<RoomChangeBody>(body)?.check(1)?,
         b"RoomTypeBody" => room_type(&parse(body)?)?,
         b"SavedSearchBody" => _ = parse::<SavedSearchBody>(body)?.check()?,
         b"SignInBody" => _ = email(&parse::<SignInBody>(body)?.email)?,

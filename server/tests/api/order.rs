@@ -51,6 +51,7 @@ fn calls(document: &Value) -> Vec<Call> {
         let path = path.replace("{id}", "x").replace("{code}", "X").replace("{source}", "x");
         let path = path.replace("{province}", "TH-10").replace("{token}", "x");
         let path = path.replace("{delivery}", "x").replace("{provider}", "x").replace("{n}", "0");
+        let path = path.replace("{number}", "1");
         assert!(!path.contains('{'), "{path}");
         item.as_object().unwrap().iter().map(move |(method, operation)| Call {
             method: method.to_ascii_uppercase().parse().unwrap(),

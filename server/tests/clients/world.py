@@ -141,6 +141,7 @@ BEFORE = {
     "post /v1/bookings/{id}/refunds": TRANSFERRED,
     "post /v1/bookings/{id}/payment/refunded": [*TRANSFERRED, ("delete", "/v1/bookings/{id}", {})],
     "post /v1/bookings/{id}/receipts": BOOKED,
+    "post /v1/bookings/{id}/confirmation": BOOKED,
     "post /v1/bookings": HELD,
     "post /v1/holds/{id}": HELD,
     "post /v1/waitlist": FULL,
@@ -242,6 +243,8 @@ class World:
         """What stands for a name in a path."""
         if name == "id":
             return self.made[KINDS[path.split("/{id}")[0].rsplit("/", 1)[-1]]]
+        if name == "number":
+            return 1
         if name == "delivery":
             return self.made["dlv"]
         if name == "token":

@@ -69,6 +69,16 @@ impl Recording {
         serde_json::from_slice(&fs::read(fixture(release).join("answers.json")).unwrap()).unwrap()
     }
 
+    /// The bookings that were read, by their paths.
+    pub fn bookings(&self) -> BTreeMap<&str, &Value> {
+        let answers = self.exchanges.iter().map(|it| (it.path.as_str(), &it.answer));
+        answers
+            .filter(|(path, answer)| {
+                path.strip_prefix("/v1/bookings/").is_some_and(|id| answer["id"] == id)
+            })
+            .collect()
+    }
+
     /// Gets a token for each caller. Call it once per test, because a refresh token works once.
     pub async fn sign_in(&self, server: &Server) -> Tokens {
         let anonymous = described::client(&server.url(), Limits::default());

@@ -186,19 +186,19 @@ async fn opens_whole(data: &Path, recording: &Recording) {
 }
 
 /// Starts a node with further sections of configuration.
-fn start(data: &Path, sections: &str) -> Server {
+pub fn start(data: &Path, sections: &str) -> Server {
     let config = tempfile::NamedTempFile::new().unwrap();
     fs::write(config.path(), format!("{LOAD}{sections}")).unwrap();
     Server::try_start(data, &["--config", config.path().to_str().unwrap()]).unwrap()
 }
 
 /// Stops a node, and checks its log: some unreadable records show only as errors there.
-fn stop(mut server: Server) {
+pub fn stop(mut server: Server) {
     assert!(!server.said().contains("\"level\":\"ERROR\""), "the node has logged an error");
     assert_eq!(server.stop(), Some(0));
 }
 
-fn verify(data: &Path) {
+pub fn verify(data: &Path) {
     let report = admin(data, &["verify"]);
     assert_eq!(report["found"], 0, "{report}");
 }

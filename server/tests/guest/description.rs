@@ -34,6 +34,8 @@ async fn every_guests_endpoint_is_described_and_every_reference_resolves() {
         ("/v1/holds/{id}/extend", vec!["post"]),
         ("/v1/bookings", vec!["post", "get"]),
         ("/v1/bookings/{id}", vec!["get", "delete"]),
+        ("/v1/bookings/{id}/rooms", vec!["get"]),
+        ("/v1/bookings/{id}/rooms/{number}", vec!["patch", "delete"]),
     ] {
         for method in methods {
             let operation = &document["paths"][path][method];

@@ -46,6 +46,7 @@ impl Walk {
         let id = self.ids.get(prefix).cloned().unwrap_or_else(|| prefix.to_owned());
         let example = self.example(method, path);
         let place = path.replace("{id}", &id).replace("{code}", &id).replace("{province}", &id);
+        let place = place.replace("{number}", "1");
         let method: http::Method = method.to_ascii_uppercase().parse().unwrap();
         self.keys += 1;
         let mut request = Request::new(method.clone(), place).json(&example);
@@ -101,6 +102,8 @@ async fn the_examples_work_from_creating_a_hotel_to_a_booking() {
         (&guest, "post", "/v1/holds/{id}/extend", "hold"),
         (&guest, "post", "/v1/bookings", ""),
         (&guest, "patch", "/v1/bookings/{id}", "bkg"),
+        (&guest, "patch", "/v1/bookings/{id}/rooms/{number}", "bkg"),
+        (&partner, "post", "/v1/bookings/{id}/confirmation", "bkg"),
         (&partner, "post", "/v1/hotels/{id}/calendar/edit", "htl"),
         (&partner, "post", "/v1/hotels/{id}/blocks", "htl"),
         (&partner, "patch", "/v1/blocks/{id}", "blk"),

@@ -80,7 +80,7 @@ fn request(operation: Operation, hotel: &Hotel, ids: &BTreeMap<&str, String>) ->
         GetInventory | GetDailyReport | GetPaceReport | GetSummaryReport => {
             format!("{}?{NIGHT}", with_id())
         }
-        _ => with_id(),
+        _ => with_id().replace("{number}", "1"),
     };
     let body = match operation {
         CreateHold => hotel.hold("2027-01-10", "2027-01-11", 1),

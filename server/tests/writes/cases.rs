@@ -157,6 +157,7 @@ pub async fn case(world: &World<'_>, operation: &str) -> Case {
         _ if operation == BEGIN_VISIT => Case::new(operation, &guest, path, 200),
         "holds" => of_holds(world, operation, &guest).await,
         "waitlist" => of_waitlist(world, operation, &guest).await,
+        "bookings" if path.contains("/rooms/") => of_rooms(world, operation, &guest).await,
         "bookings" => of_bookings(world, operation, &guest).await,
         "imports" | "uploads" => of_uploads(world, operation).await,
         "hotels" => of_hotels(world, operation).await,
@@ -266,6 +267,10 @@ async fn of_bookings(world: &World<'_>, operation: &str, guest: &Who) -> Case {
             let path = format!("/v1/bookings/{}/undo", world.arrived(guest).await);
             Case::new(operation, &partner(), path, 200).says(none())
         }
+        "POST /v1/bookings/{id}/confirmation" => {
+            let path = format!("/v1/bookings/{}/confirmation", world.booking(guest, night).await);
+            Case::new(operation, &partner(), path, 204).says(none())
+        }
         "POST /v1/bookings/lookup" => {
             let body = json!({"reference": "7K2M9Q4TXB", "email": "nobody@example.com"});
             Case::new(operation, guest, "/v1/bookings/lookup", 202).says(body)
@@ -285,6 +290,22 @@ async fn of_bookings(world: &World<'_>, operation: &str, guest: &Who) -> Case {
             let path = format!("/v1/bookings/{}/no-show", world.booking(guest, 0).await);
             Case::new(operation, &partner(), path, 200).says(none()).or(json!({"fee": 0}))
         }
+        _ => unknown(operation),
+    }
+}
+
+async fn of_rooms(world: &World<'_>, operation: &str, guest: &Who) -> Case {
+    let stay = world.hold_body(&world.large, world.nights(), 2);
+    let hold = world.posts(guest, "/v1/holds", &stay).await.field("id").unwrap();
+    let booked = world.posts(guest, "/v1/bookings", &booking_body(&hold, "Somchai")).await;
+    let booking = format!("/v1/bookings/{}", booked.field("id").unwrap());
+    let etag = world.etag(guest, &booking).await;
+    let case = Case::new(operation, guest, format!("{booking}/rooms/2"), 200);
+    match operation {
+        "PATCH /v1/bookings/{id}/rooms/{number}" => {
+            case.matching(etag).says(json!({"adults": 1})).or(json!({"guest_name": "Somsak"}))
+        }
+        "DELETE /v1/bookings/{id}/rooms/{number}" => case,
         _ => unknown(operation),
     }
 }

@@ -61,7 +61,9 @@ impl Told {
         let again = app.send(node, &case.who, &case.request().key(key)).await;
         assert_eq!(again.status, first.status, "{}: {}", case.operation, text(&again));
         assert!(is_replayed(&again), "{}: {}", case.operation, text(&again));
-        assert_eq!(again.json::<Value>().unwrap(), first.json::<Value>().unwrap());
+        if first.status != 204 {
+            assert_eq!(again.json::<Value>().unwrap(), first.json::<Value>().unwrap());
+        }
         for header in ["etag", "location"] {
             assert_eq!(again.header(header), first.header(header), "{}", case.operation);
         }

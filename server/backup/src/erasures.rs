@@ -4,9 +4,9 @@
 //! no later than the log that contains them.
 
 use holdfast_blobs::{Store, StoreError};
-use holdfast_engine::{Reader, codec};
+use holdfast_engine::Reader;
 use holdfast_marketplace_core::erasure::{Erasure, List};
-use holdfast_marketplace_core::registry::{Row, ids_of};
+use holdfast_marketplace_core::registry::{Row, decode_row, ids_of};
 use holdfast_snapshot::backup::index_of;
 
 const FOLDER: &str = "erasures";
@@ -43,7 +43,7 @@ pub(crate) async fn write(
         total += 1;
         // One that cannot be read is counted, so the list shows that it is incomplete.
         if record.version.index > after
-            && let Ok(erasure) = codec::decode(&record.value.bytes)
+            && let Ok(erasure) = decode_row::<Erasure>(&record.value.bytes)
         {
             last = last.max(record.version.index);
             list.erasures.insert(id, erasure);

@@ -49,12 +49,13 @@ struct Stored {
 }
 
 impl Row for List {
+    type Id = UserId;
     const TABLE: Table = Table::SavedSearches;
 }
 
 /// A user's saved searches, oldest first. The user needs no account.
 pub fn saved_searches_of(app: &App, user: UserId) -> Result<Vec<SavedSearch>, Error> {
-    let List(stored) = app.row(user.0)?.unwrap_or_default();
+    let List(stored) = app.row(user)?.unwrap_or_default();
     let opened = stored.into_iter().map(|Stored { id, created_ms, draft, watch }| {
         Ok(SavedSearch { id, created_ms, draft: draft.open(app.sealer(), id.0)?, watch })
     });
@@ -64,10 +65,10 @@ pub fn saved_searches_of(app: &App, user: UserId) -> Result<Vec<SavedSearch>, Er
 /// Removes all saved searches of a user, with their watches. A mail about them that still waits is
 /// then not sent.
 pub fn remove_saved_searches(transaction: &mut Transaction<'_>, user: UserId) -> Result<(), Error> {
-    let List(stored) = transaction.get(user.0)?.unwrap_or_default();
+    let List(stored) = transaction.get(user)?.unwrap_or_default();
     stored.iter().filter_map(|it| it.watch).for_each(|id| transaction.remove::<Watch>(id));
-    transaction.remove::<List>(user.0);
-    transaction.remove::<Pause>(user.0);
+    transaction.remove::<List>(user);
+    transaction.remove::<Pause>(user);
     Ok(())
 }
 
@@ -83,7 +84,7 @@ pub async fn save_search(
     let user = caller.user;
     let id = SavedSearchId(app.mint(0));
     let applied = app.on_behalf_of(caller).transact(Some(key), |transaction| {
-        let mut list: List = transaction.get(user.0)?.unwrap_or_default();
+        let mut list: List = transaction.get(user)?.unwrap_or_default();
         check_room(list.0.len(), SAVED_SEARCHES_PER_USER_MAX)?;
         if list.0.is_empty() {
             transaction.check_capacity::<List>()?;
@@ -99,7 +100,7 @@ pub async fn save_search(
         let created_ms = app.now_ms();
         let draft = Sealed::new(app.sealer(), id.0, draft);
         list.0.push(Stored { id, created_ms, draft, watch });
-        transaction.put(user.0, &list);
+        transaction.put(user, &list);
         transaction.answer(&(id, created_ms));
         Ok::<_, Error>(())
     });
@@ -117,16 +118,16 @@ pub async fn delete_saved_search(
     let user = caller.user;
     let deleted = app.transact(|transaction| {
         transaction.by_caller(caller)?;
-        let mut list: List = transaction.get(user.0)?.unwrap_or_default();
+        let mut list: List = transaction.get(user)?.unwrap_or_default();
         let at = list.0.iter().position(|it| it.id == id);
         let at = at.ok_or(Error::NotFound(Thing::SavedSearch))?;
         if let Some(watch) = list.0.remove(at).watch {
             transaction.remove::<Watch>(watch);
         }
         if list.0.is_empty() {
-            transaction.remove::<List>(user.0);
+            transaction.remove::<List>(user);
         } else {
-            transaction.put(user.0, &list);
+            transaction.put(user, &list);
         }
         Ok(())
     });

@@ -2,7 +2,7 @@
 //!
 //! **Invariant:** the rows are read from a file, so a slow database keeps nothing else waiting.
 
-use holdfast_engine::ids::{HotelIx, RatePlanIx, RoomTypeIx, UserId};
+use holdfast_engine::ids::{HotelIx, RatePlanIx, RoomTypeIx};
 use holdfast_engine::{Night, Reader};
 use holdfast_marketplace::accounts::users::User;
 use holdfast_marketplace::registry::ids_of;
@@ -78,7 +78,7 @@ impl Chunks {
         let (first_night, end) = state.window().unwrap_or_default();
         self.catalogue(&state, first_night, end)?;
         for id in ids_of::<User>(&state, None) {
-            self.rows.user(&state, UserId(id))?;
+            self.rows.user(&state, id)?;
             self.send_from(CHUNK_BYTES)?;
         }
         self.rows.imports(&state, 0)?;

@@ -48,6 +48,7 @@ const fn of(table: Table) -> Capacity {
 struct Raised(u32);
 
 impl Row for Raised {
+    type Id = u128;
     const TABLE: Table = Table::Capacities;
 }
 

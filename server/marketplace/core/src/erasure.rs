@@ -32,6 +32,7 @@ pub struct Erasure {
 }
 
 impl Row for Erasure {
+    type Id = u128;
     const TABLE: Table = Table::Erasures;
 }
 

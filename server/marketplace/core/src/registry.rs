@@ -5,22 +5,23 @@
 //! transactions are serializable in log order, however far this node lags.
 
 mod archived;
+mod row;
 
 use holdfast_api_types::assignment::Assignment;
 use holdfast_api_types::error::{Error, Unavailable};
-use holdfast_engine::civil::LogTimeMs;
 use holdfast_engine::codec::{self, Decode, Encode};
 use holdfast_engine::command::{Along, Transact};
 use holdfast_engine::ids::UserId;
 use holdfast_engine::registry::{Key, Note, Record, Value};
 use holdfast_engine::{Code, Command, Idempotency, Outcome, Principal, Reader, Verb};
 
+pub use self::row::{Row, RowId, decode_row, encode_row};
 use crate::app::{App, Applied, Done, OnBehalfOf};
 use crate::idempotency::Begun;
 use crate::limits::{REGISTRY_IDS_AT_ONCE, TRANSACTION_ATTEMPTS_MAX};
 use crate::origin::{self, Origin};
 
-/// The tables. Their numbers are stored, and a record with another layout needs a new one.
+/// The tables. Their numbers are stored.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Table {
     Applications = 1,
@@ -90,32 +91,19 @@ pub enum Table {
     ArchiveCounts = 107,
 }
 
-/// A record of one table.
-pub trait Row: Encode + Decode<()> {
-    const TABLE: Table;
-
-    /// Whether old records move to the archive, where reads by id find them. None may be removed.
-    const IS_ARCHIVED: bool = false;
-
-    /// The log time from which it no longer exists.
-    fn expires_ms(&self) -> Option<LogTimeMs> {
-        None
-    }
-
-    fn key(id: u128) -> Key {
-        Key { table: Self::TABLE as u8, id }
-    }
-}
-
 /// Stored by the id of its user, API key or invitation.
 impl Row for Assignment {
+    type Id = u128;
     const TABLE: Table = Table::Assignments;
 }
 
 /// The ids of a table after an id, in order.
-pub fn ids_of<R: Row>(state: &Reader, after: Option<u128>) -> impl Iterator<Item = u128> {
+pub fn ids_of<R: Row>(state: &Reader, after: Option<R::Id>) -> impl Iterator<Item = R::Id> {
     let ids = |after| state.registry().ids(R::TABLE as u8, after, REGISTRY_IDS_AT_ONCE);
-    std::iter::successors(Some(ids(after)), move |some| Some(ids(Some(*some.last()?)))).flatten()
+    let first = ids(after.map(RowId::to_bits));
+    std::iter::successors(Some(first), move |some| Some(ids(Some(*some.last()?))))
+        .flatten()
+        .map(R::Id::from_bits)
 }
 
 /// What one attempt has read and wants to write. Reads do not see its own writes.
@@ -123,10 +111,12 @@ pub struct Transaction<'a> {
     app: &'a App,
     command: Transact,
     actor: Option<UserId>,
+    /// A row was put that some member could not read yet.
+    needs_upgrade: bool,
 }
 
 impl Transaction<'_> {
-    pub fn get<R: Row>(&mut self, id: u128) -> Result<Option<R>, Error> {
+    pub fn get<R: Row>(&mut self, id: R::Id) -> Result<Option<R>, Error> {
         if R::IS_ARCHIVED {
             let count = R::key(id).archive_count();
             self.command.expected.push((count, self.app.reader().registry().version(count)));
@@ -136,12 +126,17 @@ impl Transaction<'_> {
         self.app.decoded(self.app.or_archived::<R>(id, record)?.as_deref())
     }
 
-    pub fn put<R: Row>(&mut self, id: u128, row: &R) {
-        let value = Value { bytes: codec::encode(row), expires_ms: row.expires_ms() };
+    /// If [`encode_row`] has no version for the row, the whole transaction is refused.
+    pub fn put<R: Row>(&mut self, id: R::Id, row: &R) {
+        let Some(bytes) = encode_row(row, self.app.reader().rules()) else {
+            self.needs_upgrade = true;
+            return;
+        };
+        let value = Value { bytes, expires_ms: row.expires_ms() };
         self.command.writes.push((R::key(id), Some(value)));
     }
 
-    pub fn remove<R: Row>(&mut self, id: u128) {
+    pub fn remove<R: Row>(&mut self, id: R::Id) {
         self.command.writes.push((R::key(id), None));
     }
 
@@ -212,24 +207,24 @@ impl<T> Done<T> {
 
 impl App {
     /// A record in this node's state.
-    pub fn row<R: Row>(&self, id: u128) -> Result<Option<R>, Error> {
+    pub fn row<R: Row>(&self, id: R::Id) -> Result<Option<R>, Error> {
         let record = self.reader().registry().get(R::key(id));
         self.decoded(self.or_archived::<R>(id, record)?.as_deref())
     }
 
     /// Whether the record is in memory, without reading it: one that has just expired may still be.
-    pub fn has_row<R: Row>(&self, id: u128) -> bool {
+    pub fn has_row<R: Row>(&self, id: R::Id) -> bool {
         self.reader().registry().version(R::key(id)).is_some()
     }
 
     /// The records of a table after an id, by id.
-    pub fn rows<R: Row>(&self, after: Option<u128>) -> impl Iterator<Item = (u128, R)> {
-        ids_of::<R>(self.reader(), after).filter_map(|id| Some((id, self.row(id).ok()??)))
+    pub fn rows<R: Row>(&self, after: Option<R::Id>) -> impl Iterator<Item = (R::Id, R)> {
+        ids_of::<R>(self.reader(), after).filter_map(|id| Some((id, self.row::<R>(id).ok()??)))
     }
 
     fn decoded<R: Row>(&self, record: Option<&Record>) -> Result<Option<R>, Error> {
         let is_live = |it: &&Record| it.value.expires_ms.is_none_or(|at| self.now_ms() < at);
-        let row = record.filter(is_live).map(|record| codec::decode(&record.value.bytes));
+        let row = record.filter(is_live).map(|record| decode_row(&record.value.bytes));
         row.transpose().map_err(|error| {
             let table = R::TABLE;
             tracing::error!(
@@ -258,8 +253,12 @@ impl App {
         mut decide: impl FnMut(&mut Transaction<'_>) -> Result<T, E>,
     ) -> Result<(T, Applied), E> {
         for _ in 0..TRANSACTION_ATTEMPTS_MAX {
-            let mut transaction =
-                Transaction { app: self, command: Transact::default(), actor: None };
+            let mut transaction = Transaction {
+                app: self,
+                command: Transact::default(),
+                actor: None,
+                needs_upgrade: false,
+            };
             let made = match decide(&mut transaction) {
                 Ok(made) => made,
                 Err(error)
@@ -270,6 +269,9 @@ impl App {
                 // It may have seen half of another transaction.
                 Err(_) => continue,
             };
+            if transaction.needs_upgrade {
+                return Err(Error::Unavailable(Unavailable::Upgrading).into());
+            }
             let is_bulk = matches!(
                 transaction.command.along,
                 Some(Along::Allot { .. } | Along::AllotIfUnchanged { .. } | Along::AllotStaged(_))

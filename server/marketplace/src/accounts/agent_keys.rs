@@ -38,6 +38,7 @@ pub(crate) struct AgentKey {
 }
 
 impl Row for AgentKey {
+    type Id = ApiKeyId;
     const TABLE: Table = Table::AgentKeys;
 }
 
@@ -84,7 +85,7 @@ impl Identity {
             transaction.check_room::<AgentKey>(AGENT_KEYS_MAX)?;
             // The mark leaves few random bits. Every key of this millisecond has a seed.
             let mut id = api_key_id(self.mint());
-            while transaction.get::<Seed>(id.0)?.is_some() {
+            while transaction.get::<Seed>(id)?.is_some() {
                 id = api_key_id(self.mint());
             }
             let salt = random::bits();
@@ -96,15 +97,15 @@ impl Identity {
                 used_ms: None,
                 hash: blake3::hash(text(id, salt).as_bytes()).into(),
             };
-            transaction.put(id.0, &made);
-            transaction.put(id.0, &Seed { salt, until_ms: now + API_KEY_REPLAY_MS });
+            transaction.put(id, &made);
+            transaction.put(id, &Seed { salt, until_ms: now + API_KEY_REPLAY_MS });
             let note = Note::new(Topic::ApiKey, &id, "created");
             transaction.note(Note { after: Some(made.holder()), ..note });
             transaction.answer(&made);
             Ok::<_, Error>(())
         });
         let done: Done<AgentKey> = applied.await?.answer()?;
-        let seed = self.app.row::<Seed>(done.made.id.0)?;
+        let seed = self.app.row::<Seed>(done.made.id)?;
         let key = seed.map(|seed| text(done.made.id, seed.salt));
         Ok(done.with(AgentKeyView { key, ..done.made.view() }))
     }
@@ -116,9 +117,9 @@ impl Identity {
         id: ApiKeyId,
     ) -> Result<Done<()>, Error> {
         let revoked = self.app.transact(|transaction| {
-            let key = transaction.get::<AgentKey>(id.0)?.ok_or(Error::NotFound(Thing::ApiKey))?;
-            transaction.remove::<AgentKey>(id.0);
-            transaction.remove::<Seed>(id.0);
+            let key = transaction.get::<AgentKey>(id)?.ok_or(Error::NotFound(Thing::ApiKey))?;
+            transaction.remove::<AgentKey>(id);
+            transaction.remove::<Seed>(id);
             transaction.by_caller(admin)?;
             let note = Note::new(Topic::ApiKey, &id, "revoked");
             transaction.note(Note { before: Some(key.holder()), ..note });
@@ -130,18 +131,18 @@ impl Identity {
     /// The keys of all agents, oldest first.
     pub fn agent_keys(&self, paging: &Paging) -> Result<Page<AgentKeyView>, Error> {
         let (after, most) = paging.by_id()?;
-        let keys = ids_of::<AgentKey>(self.app.reader(), after).filter_map(|id| {
+        let keys = ids_of::<AgentKey>(self.app.reader(), after.map(ApiKeyId)).filter_map(|id| {
             // First: a use is stored before it is forgotten here.
-            let here = self.uses.lock().get(&ApiKeyId(id)).copied();
+            let here = self.uses.lock().get(&id).copied();
             let key = self.app.row::<AgentKey>(id).ok()??;
-            Some((id.to_be_bytes(), AgentKey { used_ms: key.used_ms.max(here), ..key }.view()))
+            Some((id.0.to_be_bytes(), AgentKey { used_ms: key.used_ms.max(here), ..key }.view()))
         });
         Ok(cut(most, keys))
     }
 
     /// The agent whose key has this id and this text.
     pub(crate) fn verify_agent_key(&self, id: u128, text: &str) -> Result<Principal, TokenRefusal> {
-        let key = self.app.row::<AgentKey>(id).ok().flatten();
+        let key = self.app.row::<AgentKey>(ApiKeyId(id)).ok().flatten();
         let key = key.filter(|key| blake3::hash(text.as_bytes()) == key.hash);
         let key = key.ok_or(TokenRefusal::Revoked)?;
         let now = self.app.now_ms();

@@ -46,10 +46,12 @@ pub(crate) struct Seed {
 }
 
 impl Row for ApiKey {
+    type Id = ApiKeyId;
     const TABLE: Table = Table::ApiKeys;
 }
 
 impl Row for Seed {
+    type Id = ApiKeyId;
     const TABLE: Table = Table::ApiKeySeeds;
 
     fn expires_ms(&self) -> Option<LogTimeMs> {
@@ -85,7 +87,7 @@ impl Identity {
             let salt = random::bits();
             // The mark leaves few random bits.
             let mut id = api_key_id(self.mint());
-            while transaction.get::<ApiKey>(id.0)?.is_some() || self.app.has_row::<Seed>(id.0) {
+            while transaction.get::<ApiKey>(id)?.is_some() || self.app.has_row::<Seed>(id) {
                 id = api_key_id(self.mint());
             }
             if draft.has_expired(now) {
@@ -103,17 +105,17 @@ impl Identity {
                 used_ms: None,
                 hash: blake3::hash(text(id, salt).as_bytes()).into(),
             };
-            transaction.put(partner.0, &team);
+            transaction.put(partner, &team);
             self.assign(transaction, caller, id.0, assignment)?;
-            transaction.put(id.0, &made);
-            transaction.put(id.0, &Seed { salt, until_ms: now + API_KEY_REPLAY_MS });
+            transaction.put(id, &made);
+            transaction.put(id, &Seed { salt, until_ms: now + API_KEY_REPLAY_MS });
             transaction.note(Note { after: Some(made.scopes()), ..made.note("created") });
             transaction.answer(&made);
             Ok::<_, Error>(())
         });
         let done: Done<ApiKey> = applied.await?.answer()?;
         let seed =
-            self.app.row::<Seed>(done.made.id.0)?.filter(|_| done.made.created_by == caller.user);
+            self.app.row::<Seed>(done.made.id)?.filter(|_| done.made.created_by == caller.user);
         let key = seed.map(|seed| text(done.made.id, seed.salt));
         Ok(done.with(ApiKeyView { key, ..self.api_key_view(done.made.clone()) }))
     }
@@ -124,17 +126,17 @@ impl Identity {
         caller: &Principal,
         id: ApiKeyId,
     ) -> Result<Done<()>, Error> {
-        if caller.role == Role::Admin && self.app.has_row::<AgentKey>(id.0) {
+        if caller.role == Role::Admin && self.app.has_row::<AgentKey>(id) {
             return self.revoke_agent_key(caller, id).await;
         }
         let revoked = self.app.transact(|transaction| {
-            let key = transaction.get::<ApiKey>(id.0)?;
+            let key = transaction.get::<ApiKey>(id)?;
             let key = key.filter(|it| caller.acting().acts_for(it.partner)).ok_or(Thing::ApiKey)?;
             let mut team = Team::get(transaction, key.partner)?;
             team.api_keys.retain(|other| *other != id);
-            transaction.put(key.partner.0, &team);
-            transaction.remove::<ApiKey>(id.0);
-            transaction.remove::<Seed>(id.0);
+            transaction.put(key.partner, &team);
+            transaction.remove::<ApiKey>(id);
+            transaction.remove::<Seed>(id);
             transaction.remove::<Assignment>(id.0);
             transaction.by_caller(caller)?;
             transaction.note(Note { before: Some(key.scopes()), ..key.note("revoked") });
@@ -150,15 +152,16 @@ impl Identity {
         after: Option<u128>,
         limit: usize,
     ) -> Result<Vec<ApiKey>, Error> {
+        let after = after.map(ApiKeyId);
         let mut ids = match partner {
-            Some(partner) => self.team(partner)?.api_keys.iter().map(|id| id.0).collect(),
-            None => self.app.rows::<ApiKey>(after).take(limit).map(|it| it.0).collect::<Vec<_>>(),
+            Some(partner) => self.team(partner)?.api_keys,
+            None => self.app.rows::<ApiKey>(after).take(limit).map(|it| it.0).collect(),
         };
         ids.sort_unstable();
         let mut keys = Vec::new();
         for id in ids.into_iter().filter(|id| Some(*id) > after).take(limit) {
             // First: a use is stored before it is forgotten here.
-            let here = self.uses.lock().get(&ApiKeyId(id)).copied();
+            let here = self.uses.lock().get(&id).copied();
             let key = self.app.row::<ApiKey>(id)?;
             keys.extend(key.map(|key| ApiKey { used_ms: key.used_ms.max(here), ..key }));
         }
@@ -168,11 +171,11 @@ impl Identity {
     pub(crate) fn verify_api_key(&self, text: &str) -> Result<Principal, TokenRefusal> {
         let id = Purpose::ApiKey.read(text).ok_or(TokenRefusal::Invalid)?.id;
 
-        let Some(key) = self.app.row::<ApiKey>(id).ok().flatten() else {
+        let Some(key) = self.app.row::<ApiKey>(ApiKeyId(id)).ok().flatten() else {
             return self.verify_agent_key(id, text);
         };
         let assignment = self.assignment(id).or(Err(TokenRefusal::Revoked))?.map(Box::new);
-        if blake3::hash(text.as_bytes()) != key.hash || !self.app.has_row::<ApiKey>(id) {
+        if blake3::hash(text.as_bytes()) != key.hash || !self.app.has_row::<ApiKey>(ApiKeyId(id)) {
             return Err(TokenRefusal::Revoked);
         }
         let now = self.app.now_ms();
@@ -207,13 +210,13 @@ impl Identity {
         }
         let stored = self.app.transact(|transaction| {
             for &(id, at) in &uses {
-                if self.app.has_row::<AgentKey>(id.0) {
-                    if let Some(key) = transaction.get::<AgentKey>(id.0)? {
+                if self.app.has_row::<AgentKey>(id) {
+                    if let Some(key) = transaction.get::<AgentKey>(id)? {
                         let used_ms = key.used_ms.max(Some(at));
-                        transaction.put(id.0, &AgentKey { used_ms, ..key });
+                        transaction.put(id, &AgentKey { used_ms, ..key });
                     }
-                } else if let Some(key) = transaction.get::<ApiKey>(id.0)? {
-                    transaction.put(id.0, &ApiKey { used_ms: key.used_ms.max(Some(at)), ..key });
+                } else if let Some(key) = transaction.get::<ApiKey>(id)? {
+                    transaction.put(id, &ApiKey { used_ms: key.used_ms.max(Some(at)), ..key });
                 }
             }
             Ok::<_, Error>(())

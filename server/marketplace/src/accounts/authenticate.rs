@@ -28,7 +28,7 @@ impl Identity {
         let mut principal = self.keys().verify(token)?;
         let Some(session) = principal.session() else { return Ok(principal) };
         let check_session =
-            || self.app.has_row::<Session>(session.0).then_some(()).ok_or(TokenRefusal::Revoked);
+            || self.app.has_row::<Session>(session).then_some(()).ok_or(TokenRefusal::Revoked);
         check_session()?;
         if principal.org.is_some() {
             match self.assignment(principal.user.0).or(Err(TokenRefusal::Revoked))? {

@@ -20,7 +20,7 @@ impl Identity {
     pub fn invitations_to(&self, address: u128) -> impl Iterator<Item = (Invitation, Invitee)> {
         let all = self.app.rows::<Invitation>(None);
         all.filter(move |(_, it)| it.address == address).filter_map(|(id, invitation)| {
-            let invitee = invitation.invitee.open(self.app.sealer(), id).ok()?;
+            let invitee = invitation.invitee.open(self.app.sealer(), id.0).ok()?;
             Some((invitation, invitee))
         })
     }
@@ -33,14 +33,14 @@ impl Identity {
         ids: &[InvitationId],
         user: Option<UserId>,
     ) -> Result<(), Error> {
-        let user = user.map(|id| transaction.get::<User>(id.0)).transpose()?.flatten();
+        let user = user.map(|id| transaction.get::<User>(id)).transpose()?.flatten();
         let mut open = match user {
             Some(user) => self.invitations_involving(transaction, &user)?,
             None => Vec::new(),
         };
         open.retain(|it| !ids.contains(&it.id));
         for id in ids {
-            open.extend(transaction.get::<Invitation>(id.0)?);
+            open.extend(transaction.get::<Invitation>(*id)?);
         }
         for invitation in open {
             invitation.end(transaction, "withdrawn");
@@ -70,16 +70,16 @@ impl Identity {
         transaction: &mut Transaction<'_>,
         id: UserId,
     ) -> Result<Option<PartnerId>, Error> {
-        let Some(mut user) = transaction.get::<User>(id.0)? else { return Ok(None) };
+        let Some(mut user) = transaction.get::<User>(id)? else { return Ok(None) };
         if let Some(partner) = user.affiliation.partner() {
             let mut team = Team::get(transaction, partner)?;
             team.members.remove(&id);
-            transaction.put(partner.0, &team);
+            transaction.put(partner, &team);
         }
         user.end_sessions(transaction, None);
-        transaction.remove::<User>(id.0);
+        transaction.remove::<User>(id);
         transaction.remove::<Assignment>(id.0);
-        transaction.remove::<SecondFactor>(id.0);
+        transaction.remove::<SecondFactor>(id);
         transaction.remove::<Address>(user.address);
         transaction.remove::<Failures>(user.address);
         Ok(user.affiliation.partner())

@@ -50,7 +50,7 @@ impl Marketplace {
     pub fn list_sessions(&self, caller: &Principal) -> Result<Vec<(u128, SessionView)>, Error> {
         let mut live = Vec::new();
         for id in self.accounts.user(caller.user)?.sessions {
-            let session = self.app.row::<Session>(id.0)?;
+            let session = self.app.row::<Session>(id)?;
             live.extend(session.map(|session| (id.0, session_view(&session, caller))));
         }
         Ok(live)
@@ -63,7 +63,7 @@ impl Marketplace {
     ) -> Result<Vec<(u128, InvitationView)>, Error> {
         let mut open = Vec::new();
         for id in self.accounts.team(partner)?.invitations {
-            if let Some(invitation) = self.app.row::<Invitation>(id.0)? {
+            if let Some(invitation) = self.app.row::<Invitation>(id)? {
                 let invitee = invitation.invitee.open(self.app.sealer(), id.0)?;
                 let draft =
                     InvitationDraft { invitee, assignment: self.accounts.assignment(id.0)? };

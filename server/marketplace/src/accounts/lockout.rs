@@ -26,6 +26,7 @@ pub struct Network(pub(crate) u64);
 pub struct Failures(pub Vec<(Network, LogTimeMs)>);
 
 impl Row for Failures {
+    type Id = u128;
     const TABLE: Table = Table::Failures;
 
     fn expires_ms(&self) -> Option<LogTimeMs> {

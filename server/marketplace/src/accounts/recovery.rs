@@ -135,7 +135,7 @@ impl Identity {
         secret: &Secret<'_>,
         salt: fn(&User) -> u128,
     ) -> Result<User, Error> {
-        let user = transaction.get::<User>(secret.id)?.filter(|user| {
+        let user = transaction.get::<User>(UserId(secret.id))?.filter(|user| {
             secret.is_genuine(self.app.sealer(), salt(user)) && self.app.now_ms().0 < secret.number
         });
         let user = user.ok_or(AccountError::MailToken)?;

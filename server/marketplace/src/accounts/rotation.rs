@@ -23,7 +23,7 @@ use crate::{Error, clock, random};
 /// once the key has been rotated.
 pub const CURRENT_KEY_FILE: &str = "signing.current";
 
-/// The id of the only record.
+/// The id of the only record, with which its seed is sealed.
 const ONLY: u128 = 0;
 
 #[derive(Encode, Decode)]
@@ -34,6 +34,7 @@ pub(crate) struct SigningKeys {
 }
 
 impl Row for SigningKeys {
+    type Id = ();
     const TABLE: Table = Table::SigningKeys;
 }
 
@@ -42,9 +43,9 @@ impl Identity {
     // Inlined for the reason given at `Identity::authenticate`.
     #[inline]
     pub fn keys(&self) -> &Keys {
-        let version = self.app.reader().registry().version(SigningKeys::key(ONLY));
+        let version = self.app.reader().registry().version(SigningKeys::key(()));
         if version != self.keys.version()
-            && let Ok(Some(SigningKeys { seed, public })) = self.app.row(ONLY)
+            && let Ok(Some(SigningKeys { seed, public })) = self.app.row(())
         {
             // If the seed cannot be decrypted, which is logged, revoked keys must still be refused.
             let seed = Zeroizing::new(seed.open(self.app.sealer(), ONLY).unwrap_or_default());
@@ -60,7 +61,7 @@ impl Identity {
         random::fill(seed.as_mut());
         let bytes = SigningKey::from_bytes(&seed).verifying_key().to_bytes();
         let rotated = self.app.transact(|transaction| {
-            let stored = transaction.get::<SigningKeys>(ONLY)?;
+            let stored = transaction.get::<SigningKeys>(())?;
             let mut public = stored.map_or_else(|| self.keys.public(), |stored| stored.public);
             let before = public.first().map(|key| key_id(&key.bytes)).unwrap_or_default();
             public.retain(|key| !revoke && key.is_valid());
@@ -70,7 +71,7 @@ impl Identity {
             }
             public.insert(0, PublicKey { bytes, retired_s: None });
             let seed = Sealed::new(self.app.sealer(), ONLY, &*seed);
-            transaction.put(ONLY, &SigningKeys { seed, public });
+            transaction.put((), &SigningKeys { seed, public });
             let action = if revoke { "revoked" } else { "rotated" };
             let note = Note::new(Topic::SigningKey, &before, action);
             transaction.note(note.changed(&before, &key_id(&bytes)));

@@ -48,6 +48,7 @@ pub struct SignedIn {
 }
 
 impl Row for Session {
+    type Id = SessionId;
     const TABLE: Table = Table::Sessions;
 
     fn expires_ms(&self) -> Option<LogTimeMs> {
@@ -66,7 +67,7 @@ impl Session {
     }
 
     fn end(&self, transaction: &mut Transaction<'_>, action: &str) {
-        transaction.remove::<Self>(self.id.0);
+        transaction.remove::<Self>(self.id);
         transaction.note(self.note(action));
     }
 }
@@ -78,7 +79,7 @@ impl User {
         but: Option<SessionId>,
     ) {
         for id in self.sessions.extract_if(.., |id| Some(*id) != but) {
-            transaction.remove::<Session>(id.0);
+            transaction.remove::<Session>(id);
         }
     }
 }
@@ -114,7 +115,7 @@ impl Identity {
             self.count(transaction, Counted::Refreshes(session.id))?;
             session.generation += 1;
             session.refreshed_ms = self.app.now_ms();
-            transaction.put(session.id.0, &session);
+            transaction.put(session.id, &session);
             transaction.note(session.note("refreshed"));
             self.tokens(user, &session).map(Some)
         });
@@ -127,11 +128,11 @@ impl Identity {
     /// used up, so a browser can send it with many requests at once. `None` if it does not work.
     pub fn resume(&self, cookie: &str) -> Result<Option<(Principal, Account)>, Error> {
         let Some(secret) = Purpose::Cookie.read(cookie) else { return Ok(None) };
-        let session = self.app.row::<Session>(secret.id)?.filter(|it| {
+        let session = self.app.row::<Session>(SessionId(secret.id))?.filter(|it| {
             secret.is_genuine(self.app.sealer(), it.salt) && secret.number == it.generation
         });
         let Some(session) = session else { return Ok(None) };
-        let Some(mut user) = self.app.row::<User>(session.user.0)? else { return Ok(None) };
+        let Some(mut user) = self.app.row::<User>(session.user)? else { return Ok(None) };
         if session.as_guest {
             user.affiliation = Affiliation::Guest;
         }
@@ -167,7 +168,7 @@ impl Identity {
     /// Ends one of the caller's sessions.
     pub async fn end_session(&self, caller: &Principal, id: SessionId) -> Result<Done<()>, Error> {
         let ended = self.app.transact(|transaction| {
-            let own = transaction.get::<Session>(id.0)?.filter(|it| it.user == caller.user);
+            let own = transaction.get::<Session>(id)?.filter(|it| it.user == caller.user);
             transaction.by_caller(caller)?;
             own.ok_or(Thing::Session)?.end(transaction, "ended");
             Ok(())
@@ -183,7 +184,7 @@ impl Identity {
         from: Network,
         as_guest: bool,
     ) -> Result<SignedIn, Error> {
-        let live = user.sessions.iter().filter_map(|id| transaction.get(id.0).transpose());
+        let live = user.sessions.iter().filter_map(|id| transaction.get(*id).transpose());
         let mut live: Vec<Session> = live.collect::<Result<_, _>>()?;
         live.sort_by_key(|session| session.refreshed_ms);
         for unused in live.drain(..(live.len() + 1).saturating_sub(SESSIONS_PER_USER_MAX)) {
@@ -203,7 +204,7 @@ impl Identity {
         user.sessions = live.iter().map(|session| session.id).chain([id]).collect();
         user.remember(from);
         user.put(transaction);
-        transaction.put(id.0, &session);
+        transaction.put(id, &session);
         transaction.note(session.note("started"));
         self.tokens(user, &session)
     }
@@ -213,7 +214,7 @@ impl Identity {
         transaction: &mut Transaction<'_>,
         secret: &Secret<'_>,
     ) -> Result<(Session, User), Error> {
-        let session = transaction.get::<Session>(secret.id)?;
+        let session = transaction.get::<Session>(SessionId(secret.id))?;
         let session = session.filter(|it| secret.is_genuine(self.app.sealer(), it.salt));
         let session = session.ok_or(AccountError::SessionEnded)?;
         let user = User::get(transaction, session.user)?;

@@ -40,6 +40,7 @@ pub struct Tally {
 }
 
 impl Row for Tally {
+    type Id = u128;
     const TABLE: Table = Table::Tallies;
 
     fn expires_ms(&self) -> Option<LogTimeMs> {

@@ -36,12 +36,13 @@ pub(crate) struct Team {
 }
 
 impl Row for Team {
+    type Id = PartnerId;
     const TABLE: Table = Table::Teams;
 }
 
 impl Team {
     pub fn get(transaction: &mut Transaction<'_>, partner: PartnerId) -> Result<Self, Error> {
-        Ok(transaction.get(partner.0)?.unwrap_or_default())
+        Ok(transaction.get(partner)?.unwrap_or_default())
     }
 }
 
@@ -71,7 +72,7 @@ impl Identity {
                 check_room(team.members.len(), MEMBERS_MAX)?;
                 team.members.insert(user.id, rank);
             }
-            transaction.put(partner.0, &team);
+            transaction.put(partner, &team);
         }
         user.set_affiliation(transaction, to);
         Ok(())
@@ -142,6 +143,6 @@ impl Identity {
     }
 
     pub(crate) fn team(&self, partner: PartnerId) -> Result<Team, Error> {
-        Ok(self.app.row(partner.0)?.unwrap_or_default())
+        Ok(self.app.row(partner)?.unwrap_or_default())
     }
 }

@@ -39,6 +39,7 @@ pub(super) struct SecondFactor {
 }
 
 impl Row for SecondFactor {
+    type Id = UserId;
     const TABLE: Table = Table::SecondFactors;
 
     fn expires_ms(&self) -> Option<LogTimeMs> {
@@ -54,7 +55,7 @@ impl SecondFactor {
 
 impl Identity {
     pub fn has_totp(&self, user: UserId) -> Result<bool, Error> {
-        Ok(self.app.row::<SecondFactor>(user.0)?.is_some_and(|it| it.setup.is_none()))
+        Ok(self.app.row::<SecondFactor>(user)?.is_some_and(|it| it.setup.is_none()))
     }
 
     /// Makes a key, which counts once [`Self::enable_totp`] has one of its codes.
@@ -72,7 +73,7 @@ impl Identity {
             if !user.is_verified {
                 return Err(AccountError::TotpUnverified.into());
             }
-            if transaction.get::<SecondFactor>(user.id.0)?.is_some_and(|it| it.setup.is_none()) {
+            if transaction.get::<SecondFactor>(user.id)?.is_some_and(|it| it.setup.is_none()) {
                 return Err(AccountError::TotpState.into());
             }
             let mut key = Key::default();
@@ -83,7 +84,7 @@ impl Identity {
                 setup: Some((session.0, self.app.now_ms() + TOTP_SETUP_MS)),
                 used_step: 0,
             };
-            transaction.put(user.id.0, &factor);
+            transaction.put(user.id, &factor);
             Ok(view(&key, &self.opened(user)?))
         });
         begun.await
@@ -91,7 +92,7 @@ impl Identity {
 
     /// The key that this session has made and not confirmed yet.
     pub fn totp_in_setup(&self, caller: &Principal) -> Result<Option<TotpView>, Error> {
-        let factor = self.app.row::<SecondFactor>(caller.user.0)?;
+        let factor = self.app.row::<SecondFactor>(caller.user)?;
         let Some(factor) = factor.filter(|it| it.is_set_up_by(caller)) else { return Ok(None) };
         let key = factor.key.open(self.app.sealer(), caller.user.0)?;
         Ok(Some(view(&key, &self.account(caller.user)?)))
@@ -102,7 +103,7 @@ impl Identity {
         let enabled = self.app.transact(|transaction| {
             transaction.by_caller(caller)?;
             let mut user = User::get(transaction, caller.user)?;
-            let factor = transaction.get::<SecondFactor>(user.id.0)?;
+            let factor = transaction.get::<SecondFactor>(user.id)?;
             let factor =
                 factor.filter(|it| it.is_set_up_by(caller)).ok_or(AccountError::TotpState)?;
             if !self.use_code(transaction, user.id, factor, code)? {
@@ -145,7 +146,7 @@ impl Identity {
         user: UserId,
         code: Option<&str>,
     ) -> Result<bool, Error> {
-        let factor = transaction.get::<SecondFactor>(user.0)?;
+        let factor = transaction.get::<SecondFactor>(user)?;
         let Some(factor) = factor.filter(|it| it.setup.is_none()) else { return Ok(true) };
         let code = code.ok_or(AccountError::TotpRequired)?;
         self.count(transaction, Counted::TotpCodes(user))?;
@@ -167,14 +168,14 @@ impl Identity {
         let Some(used_step) = unused.find(|step| Some(code_at(&key, *step)) == typed) else {
             return Ok(false);
         };
-        transaction.put(user.0, &SecondFactor { setup: None, used_step, ..factor });
+        transaction.put(user, &SecondFactor { setup: None, used_step, ..factor });
         Ok(true)
     }
 }
 
 fn remove(transaction: &mut Transaction<'_>, user: &User) -> Result<(), Error> {
-    if transaction.get::<SecondFactor>(user.id.0)?.is_some() {
-        transaction.remove::<SecondFactor>(user.id.0);
+    if transaction.get::<SecondFactor>(user.id)?.is_some() {
+        transaction.remove::<SecondFactor>(user.id);
         transaction.note(user.note("totp_disabled"));
     }
     Ok(())

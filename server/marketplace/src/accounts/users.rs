@@ -65,10 +65,12 @@ pub struct Account {
 pub(crate) struct Address(pub UserId);
 
 impl Row for User {
+    type Id = UserId;
     const TABLE: Table = Table::Users;
 }
 
 impl Row for Address {
+    type Id = u128;
     const TABLE: Table = Table::Addresses;
 }
 
@@ -107,7 +109,7 @@ impl User {
     }
 
     pub(crate) fn get(transaction: &mut Transaction<'_>, id: UserId) -> Result<Self, Error> {
-        Ok(transaction.get(id.0)?.ok_or(Thing::User)?)
+        Ok(transaction.get(id)?.ok_or(Thing::User)?)
     }
 
     /// By the digest of the e-mail address.
@@ -119,7 +121,7 @@ impl User {
     }
 
     pub(crate) fn put(&self, transaction: &mut Transaction<'_>) {
-        transaction.put(self.id.0, self);
+        transaction.put(self.id, self);
     }
 
     pub(crate) fn unless_locked(self) -> Result<Self, Error> {
@@ -178,7 +180,9 @@ impl Identity {
             (None, Some(partner)) => Box::new(
                 self.team(partner)?.members.into_keys().filter_map(|id| self.user(id).ok()),
             ),
-            (None, None) => Box::new(self.app.rows(after).map(|(_, user)| user)),
+            (None, None) => {
+                Box::new(self.app.rows::<User>(after.map(UserId)).map(|(_, user)| user))
+            }
         };
         let mut found = Vec::new();
         let mut last = None;
@@ -214,13 +218,13 @@ impl Identity {
     }
 
     pub fn user(&self, id: UserId) -> Result<User, Error> {
-        Ok(self.app.row(id.0)?.ok_or(Thing::User)?)
+        Ok(self.app.row(id)?.ok_or(Thing::User)?)
     }
 
     /// By the digest of the e-mail address.
     pub fn user_at(&self, address: u128) -> Result<Option<User>, Error> {
         let Some(Address(id)) = self.app.row(address)? else { return Ok(None) };
-        self.app.row(id.0)
+        self.app.row(id)
     }
 
     pub(crate) fn opened(&self, user: User) -> Result<Account, Error> {

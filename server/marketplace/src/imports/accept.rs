@@ -201,9 +201,9 @@ impl Imports {
             }
             // First, so that whoever sees the job also sees them.
             if has_instructions {
-                transaction.put(job.file.id, &request.instructions);
+                transaction.put(ImportId(job.file.id), &request.instructions);
             }
-            transaction.put(job.file.id, &job);
+            transaction.put(ImportId(job.file.id), &job);
             transaction.answer(&ImportId(job.file.id));
             Queue::change(transaction, &self.app, |queue| {
                 used.map(|id| queue.take_upload(id)).transpose()?;
@@ -262,7 +262,7 @@ impl Imports {
         recorded: Result<Done<T>, Error>,
     ) -> Result<Done<T>, Error> {
         let is_unused = match &recorded {
-            Ok(done) => done.replayed && !self.app.has_row::<Job>(received.file.id),
+            Ok(done) => done.replayed && !self.app.has_row::<Job>(ImportId(received.file.id)),
             Err(Error::Unavailable(Unavailable::Upgrading)) => true,
             Err(error) => is_refusal(error),
         };

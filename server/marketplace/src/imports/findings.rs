@@ -12,6 +12,7 @@ use holdfast_api_types::position::position_text;
 use holdfast_api_types::typed::{folded, is_date};
 use holdfast_engine::Feature;
 use holdfast_engine::catalogue::Hotel;
+use holdfast_engine::ids::ImportId;
 use serde::{Deserialize, Serialize};
 
 use crate::imports::job::Job;
@@ -28,6 +29,7 @@ pub struct Findings {
 }
 
 impl Row for Findings {
+    type Id = ImportId;
     const TABLE: Table = Table::ImportFindings;
 }
 

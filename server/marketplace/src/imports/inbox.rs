@@ -57,6 +57,7 @@ pub struct Inbox {
 pub(crate) struct Imported(pub LogTimeMs);
 
 impl Row for Imported {
+    type Id = u128;
     const TABLE: Table = Table::ImportedObjects;
 
     fn expires_ms(&self) -> Option<LogTimeMs> {

@@ -5,6 +5,7 @@
 use bincode::{Decode, Encode};
 use holdfast_api_types::ari::format::Choices;
 use holdfast_engine::codec::encode;
+use holdfast_engine::ids::ImportId;
 
 use crate::imports::job::Job;
 use crate::imports::stored::Json;
@@ -22,6 +23,7 @@ pub struct Instructions {
 }
 
 impl Row for Instructions {
+    type Id = ImportId;
     const TABLE: Table = Table::ImportInstructions;
 }
 
@@ -65,6 +67,6 @@ impl Job {
     }
 
     fn instructions(&self, app: &App) -> Result<Instructions, Error> {
-        Ok(app.row(self.file.id)?.unwrap_or_default())
+        Ok(app.row(ImportId(self.file.id))?.unwrap_or_default())
     }
 }

@@ -1,4 +1,4 @@
-//! The records of a job. A change of their layout needs a new table.
+//! The records of a job. A change of their layout needs a new [`Row::VERSION`].
 //!
 //! **Invariant:** every line before a job's position is either counted or unsettled, and
 //! [`Outcomes`] has one outcome for each unsettled line that was sent.
@@ -12,7 +12,7 @@ use holdfast_api_types::limits::IMPORT_BYTES_MAX;
 use holdfast_engine::Principal;
 use holdfast_engine::ari::LineOutcome;
 use holdfast_engine::civil::LogTimeMs;
-use holdfast_engine::ids::{HotelId, PartnerId};
+use holdfast_engine::ids::{HotelId, ImportId, PartnerId};
 use holdfast_engine::money::{Amount, Currency};
 
 use crate::imports::files::File;
@@ -97,14 +97,17 @@ pub struct Page {
 }
 
 impl Row for Job {
+    type Id = ImportId;
     const TABLE: Table = Table::Imports;
 }
 
 impl Row for Outcomes {
+    type Id = ImportId;
     const TABLE: Table = Table::ImportOutcomes;
 }
 
 impl Row for Page {
+    type Id = u128;
     const TABLE: Table = Table::ImportErrors;
 }
 

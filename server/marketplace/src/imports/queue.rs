@@ -21,8 +21,6 @@ use crate::imports::stored::Json;
 use crate::registry::{Row, Table, Transaction};
 use crate::{App, Error};
 
-const ID: u128 = 0;
-
 pub const FILES: Quota =
     Quota { per_partner: FILES_PER_PARTNER_MAX, all: FILES_MAX, bytes: FILES_BYTES_MAX };
 const UPLOADS: Quota = Quota { per_partner: UPLOADS_PER_PARTNER_MAX, all: UPLOADS_MAX, bytes: 0 };
@@ -54,13 +52,14 @@ impl Upload {
 }
 
 impl Row for Queue {
+    type Id = ();
     const TABLE: Table = Table::ImportQueue;
 }
 
 impl Queue {
     /// As this node has it, without expired uploads.
     pub fn of(app: &App) -> Result<Self, Error> {
-        Ok(Self::live(app.row(ID)?, app))
+        Ok(Self::live(app.row(())?, app))
     }
 
     /// Changes it within a transaction.
@@ -69,9 +68,9 @@ impl Queue {
         app: &App,
         change: impl FnOnce(&mut Self) -> Result<T, Error>,
     ) -> Result<T, Error> {
-        let mut queue = Self::live(transaction.get(ID)?, app);
+        let mut queue = Self::live(transaction.get(())?, app);
         let changed = change(&mut queue)?;
-        transaction.put(ID, &queue);
+        transaction.put((), &queue);
         Ok(changed)
     }
 

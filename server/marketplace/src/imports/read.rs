@@ -45,7 +45,7 @@ impl Imports {
     pub async fn view(&self, caller: &Principal, id: ImportId) -> Result<ImportView, Error> {
         let job = self.own_job(caller, id).await?;
         let page: Page = self.app.row(Page::id(id.0, 0))?.unwrap_or_default();
-        let findings: Option<Findings> = self.app.row(id.0)?;
+        let findings: Option<Findings> = self.app.row(id)?;
         let end = job.end.as_ref();
         let bytes_read = job.progress.bytes_read;
         Ok(ImportView {
@@ -171,11 +171,11 @@ impl Imports {
 
     pub(super) async fn own_job(&self, caller: &Principal, id: ImportId) -> Result<Job, Error> {
         let is_own = |job: &Job| caller.acting().acts_for(job.partner);
-        if let Some(job) = self.app.row(id.0)?.filter(is_own) {
+        if let Some(job) = self.app.row(id)?.filter(is_own) {
             return Ok(job);
         }
         // Another node may have just accepted it.
         self.app.catch_up().await?;
-        self.app.row(id.0)?.filter(is_own).ok_or(Error::NotFound(Thing::Import))
+        self.app.row(id)?.filter(is_own).ok_or(Error::NotFound(Thing::Import))
     }
 }

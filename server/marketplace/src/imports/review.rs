@@ -79,7 +79,7 @@ impl Imports {
         mut choices: Choices,
     ) -> Result<Review, Error> {
         let earlier = self.choices_of(request, shown).await?;
-        let findings = self.app.row::<Findings>(shown.0)?;
+        let findings = self.app.row::<Findings>(shown)?;
         let understood = findings.and_then(|it| it.understood.0).unwrap_or_default();
         choices.sheet.take_if(|name| understood.sheets.iter().all(|sheet| sheet.name != *name));
         let said = std::mem::take(&mut choices.columns);
@@ -157,7 +157,7 @@ impl Imports {
         shown: &Review,
     ) -> Result<bool, Error> {
         let now = Circumstances::now(&self.app, &request.hotel)?;
-        let findings = self.app.row::<Findings>(shown.job.0)?;
+        let findings = self.app.row::<Findings>(shown.job)?;
         let reads_alike =
             findings.map_or(now.is_line_by_line, |it| it.circumstances.0.reads_like(&now));
         Ok(!reads_alike

@@ -9,7 +9,7 @@ use std::collections::{HashMap, HashSet};
 use holdfast_blobs::Store;
 use holdfast_blobs::files::Sweep;
 use holdfast_engine::civil::LogTimeMs;
-use holdfast_engine::ids::PartnerId;
+use holdfast_engine::ids::{ImportId, PartnerId};
 
 use crate::imports::files::{Chunk, File, Files, in_time, storage_error};
 use crate::imports::findings::Findings;
@@ -107,9 +107,9 @@ impl Imports {
     pub(crate) async fn forget_old(&self) -> Result<(), Error> {
         for Ended { id, report, .. } in surplus(self.ended(), self.app.now_ms()) {
             let forgotten = self.app.transact(|transaction| {
-                transaction.remove::<Job>(id);
-                transaction.remove::<Instructions>(id);
-                transaction.remove::<Findings>(id);
+                transaction.remove::<Job>(ImportId(id));
+                transaction.remove::<Instructions>(ImportId(id));
+                transaction.remove::<Findings>(ImportId(id));
                 transaction.remove::<Page>(Page::id(id, 0));
                 Ok::<_, Error>(())
             });
@@ -120,10 +120,10 @@ impl Imports {
     }
 
     fn ended(&self) -> Vec<Ended> {
-        let ended = |(id, Job { share, end, .. })| {
+        let ended = |(ImportId(id), Job { share, end, .. })| {
             end.map(|end| Ended { id, share, at_ms: end.at_ms, report: end.report.file })
         };
-        self.app.rows(None).filter_map(ended).collect()
+        self.app.rows::<Job>(None).filter_map(ended).collect()
     }
 }
 

@@ -31,6 +31,7 @@ use crate::registry::{Row, Table, ids_of};
 struct Mailed;
 
 impl Row for Mailed {
+    type Id = BookingId;
     const TABLE: Table = Table::ArrivalsMailed;
 }
 
@@ -69,7 +70,7 @@ impl Mailer {
             let arrivals = arrivals.unwrap_or_default();
             steps += 1 + arrivals.len();
             let is_due = |id: &BookingId| {
-                !self.app.has_row::<Mailed>(id.0)
+                !self.app.has_row::<Mailed>(*id)
                     && self
                         .awaited(*id)
                         .is_some_and(|it| it.created_ms + ARRIVAL_BOOKED_MS_MIN <= now)
@@ -91,8 +92,8 @@ impl Mailer {
             transaction.check_room::<Letter>(MAILS_WAITING_MAX)?;
             for id in due {
                 // Another leader may have queued it.
-                if transaction.get::<Mailed>(id.0)?.is_none() {
-                    transaction.put(id.0, &Mailed);
+                if transaction.get::<Mailed>(*id)?.is_none() {
+                    transaction.put(*id, &Mailed);
                     transaction.put(self.app.mint(0), &Letter::new(Content::Arrival(*id), now));
                 }
             }
@@ -109,7 +110,7 @@ impl Mailer {
             let mut some: Vec<_> = marks.take(ARRIVALS_AT_ONCE).collect();
             let Some(last) = some.last() else { return Ok(()) };
             after = Some(*last);
-            some.retain(|id| self.awaited(BookingId(*id)).is_none());
+            some.retain(|id| self.awaited(*id).is_none());
             if !some.is_empty() {
                 let removed = self.app.transact(|transaction| {
                     some.iter().for_each(|id| transaction.remove::<Mailed>(*id));

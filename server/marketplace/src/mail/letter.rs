@@ -110,10 +110,12 @@ pub struct Dead {
 pub struct Followed(pub Position);
 
 impl Row for Letter {
+    type Id = u128;
     const TABLE: Table = Table::Letters;
 }
 
 impl Row for Dead {
+    type Id = u128;
     const TABLE: Table = Table::DeadLetters;
 
     fn expires_ms(&self) -> Option<LogTimeMs> {
@@ -122,11 +124,8 @@ impl Row for Dead {
 }
 
 impl Row for Followed {
+    type Id = ();
     const TABLE: Table = Table::LettersFollowed;
-}
-
-impl Followed {
-    pub const ID: u128 = 0;
 }
 
 impl Content {

@@ -73,7 +73,7 @@ impl Mailer {
 
     /// After `[mail]` was removed: the feed need not keep anything for it.
     pub(super) async fn stop_following(&self) {
-        if self.app.has_row::<Followed>(Followed::ID)
+        if self.app.has_row::<Followed>(())
             && READER.unregister(self.app.node().change_feed()).await
         {
             tracing::warn!(
@@ -81,7 +81,7 @@ impl Mailer {
                  bookings. If that is not intended, give all nodes the same [mail]"
             );
             let removed = self.app.transact(|transaction| {
-                transaction.remove::<Followed>(Followed::ID);
+                transaction.remove::<Followed>(());
                 Ok::<_, Error>(())
             });
             // The next round repeats it.
@@ -93,8 +93,8 @@ impl Mailer {
         let app = &self.app;
         let begun = app.transact(|transaction| {
             let now = Followed(Position::after_entry(app.reader().applied_index()));
-            let followed = transaction.get(Followed::ID)?.unwrap_or(now);
-            transaction.put(Followed::ID, &followed);
+            let followed = transaction.get(())?.unwrap_or(now);
+            transaction.put((), &followed);
             Ok::<_, Error>(followed)
         });
         let mut stored = begun.await?.made;
@@ -139,12 +139,12 @@ impl Mailer {
         to: Followed,
     ) -> Result<Followed, Error> {
         let queued = self.app.transact(|transaction| {
-            if transaction.get(Followed::ID)? != Some(from) {
+            if transaction.get(())? != Some(from) {
                 return Err(Error::Replaced);
             }
             transaction.check_room::<Letter>(MAILS_WAITING_MAX)?;
             letters.iter().for_each(|letter| transaction.put(self.app.mint(0), letter));
-            transaction.put(Followed::ID, &to);
+            transaction.put((), &to);
             Ok(to)
         });
         Ok(queued.await?.made)

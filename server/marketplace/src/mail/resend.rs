@@ -34,7 +34,7 @@ pub async fn resend_confirmation(
         }
         tally::count(app, transaction, Counted::Confirmations(booking))?;
         let is_test = found.hotel.draft.property_type == Filters::TEST_HOTEL;
-        if app.has_row::<Followed>(Followed::ID) && !is_test {
+        if app.has_row::<Followed>(()) && !is_test {
             transaction.check_room::<Letter>(MAILS_WAITING_MAX)?;
             let content = Content::Booking { id: booking, event: Event::Confirmed, owner: None };
             transaction.put(app.mint(0), &Letter::new(content, app.now_ms()));

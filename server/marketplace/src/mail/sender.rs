@@ -76,7 +76,7 @@ impl Mailer {
         let mut sessions: [Option<Session>; SMTP_CONNECTIONS_MAX] = Default::default();
         let mut after = None;
         loop {
-            let some: Vec<Queued> = self.app.rows(after).take(MAILS_AT_ONCE).collect();
+            let some: Vec<Queued> = self.app.rows::<Letter>(after).take(MAILS_AT_ONCE).collect();
             let Some((last, _)) = some.last() else { break };
             after = Some(*last);
             let now = self.app.now_ms();

@@ -1,4 +1,4 @@
-//! The records of photos in the registry. Their layouts are stored: a change needs a new table.
+//! The records of photos in the registry. Their layouts are stored: a change needs a new version.
 //!
 //! **Invariant:** an album is written only together with the mark that tells searches so.
 
@@ -84,14 +84,17 @@ impl Mark {
 }
 
 impl Row for Album {
+    type Id = HotelId;
     const TABLE: Table = Table::Albums;
 }
 
 impl Row for Owner {
+    type Id = PhotoId;
     const TABLE: Table = Table::PhotoHotels;
 }
 
 impl Row for Open {
+    type Id = PhotoId;
     const TABLE: Table = Table::PhotosAwaited;
 
     fn expires_ms(&self) -> Option<LogTimeMs> {
@@ -106,6 +109,7 @@ impl Stored {
 }
 
 impl Row for Stored {
+    type Id = u128;
     const TABLE: Table = Table::PhotoFiles;
 
     fn expires_ms(&self) -> Option<LogTimeMs> {
@@ -114,6 +118,7 @@ impl Row for Stored {
 }
 
 impl Row for Mark {
+    type Id = u128;
     const TABLE: Table = Table::PhotoMarks;
 }
 
@@ -143,18 +148,18 @@ impl Entry {
 
 impl Album {
     pub fn read(transaction: &mut Transaction<'_>, hotel: HotelId) -> Result<Self, Error> {
-        Ok(transaction.get(hotel.0)?.unwrap_or_default())
+        Ok(transaction.get(hotel)?.unwrap_or_default())
     }
 
     pub fn save(&self, transaction: &mut Transaction<'_>, hotel: HotelId) {
-        transaction.put(hotel.0, self);
+        transaction.put(hotel, self);
         // Last, so that whoever sees the new mark sees the new album.
         transaction.put(Mark::EDITION, &Mark);
     }
 
     /// Saves several, with one mark.
     pub fn save_all(albums: &[(HotelId, Self)], transaction: &mut Transaction<'_>) {
-        albums.iter().for_each(|(hotel, album)| transaction.put(hotel.0, album));
+        albums.iter().for_each(|(hotel, album)| transaction.put(*hotel, album));
         transaction.put(Mark::EDITION, &Mark);
     }
 
@@ -185,9 +190,9 @@ impl Album {
         let is_full = self.entries.len() >= PHOTOS_PER_HOTEL_MAX;
         let is_over = |at_ms| is_full || now_ms.since(at_ms) >= FAILED_MS_KEPT;
         for failed in self.entries.extract_if(.., |it| it.failed_ms(now_ms).is_some_and(is_over)) {
-            transaction.remove::<Owner>(failed.id);
+            transaction.remove::<Owner>(PhotoId(failed.id));
         }
-        transaction.put(entry.id, &Owner(hotel));
+        transaction.put(PhotoId(entry.id), &Owner(hotel));
         self.entries.push(entry);
         Ok(())
     }
@@ -200,8 +205,8 @@ impl Album {
         now_ms: LogTimeMs,
     ) -> Result<(), Error> {
         let entry = self.entries.remove(self.find(id)?.0);
-        transaction.remove::<Owner>(id.0);
-        transaction.remove::<Open>(id.0);
+        transaction.remove::<Owner>(id);
+        transaction.remove::<Open>(id);
         if let State::Ready { set, .. } = entry.state
             && let Some(stored) = transaction.get::<Stored>(set.id)?
         {

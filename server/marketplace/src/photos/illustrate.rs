@@ -1,5 +1,6 @@
 //! Gives the hotels of a demo their illustrations. Only what to draw is stored.
 
+use holdfast_api_types::photo::PhotoId;
 use holdfast_api_types::words;
 use holdfast_engine::catalogue::{Hotel, Text};
 use holdfast_images::drawing::limits::DRAWING_VARIANTS;
@@ -16,17 +17,17 @@ impl Media {
         &self,
         setting_of: impl Fn(&Hotel) -> Option<Setting> + Sync,
     ) -> Result<(), Error> {
-        let bare = self.app.all_hotels().filter(|hotel| !self.app.has_row::<Album>(hotel.id.0));
+        let bare = self.app.all_hotels().filter(|hotel| !self.app.has_row::<Album>(hotel.id));
         let bare: Vec<_> = bare.filter_map(|hotel| Some((setting_of(&hotel)?, hotel))).collect();
         for some in bare.chunks(ILLUSTRATED_AT_ONCE) {
             let written = self.app.transact(|transaction| {
                 let mut albums = Vec::new();
                 for (setting, hotel) in some {
-                    if transaction.get::<Album>(hotel.id.0)?.is_none() {
+                    if transaction.get::<Album>(hotel.id)?.is_none() {
                         let mut album = Album::default();
                         album.entries = self.illustrations(hotel, *setting);
                         for entry in &album.entries {
-                            transaction.put(entry.id, &Owner(hotel.id));
+                            transaction.put(PhotoId(entry.id), &Owner(hotel.id));
                         }
                         albums.push((hotel.id, album));
                     }

@@ -72,7 +72,7 @@ impl Media {
         caller: &Principal,
         id: PhotoId,
     ) -> Result<Arc<Hotel>, Error> {
-        let owner = self.app.row::<Owner>(id.0)?;
+        let owner = self.app.row::<Owner>(id)?;
         let own = owner.and_then(|it| self.app.on_behalf_of(caller).own_hotel(it.0).ok());
         own.ok_or(Error::Photo(PhotoError::NotFound))
     }
@@ -84,7 +84,7 @@ impl Media {
 
     /// A record that cannot be read has been logged, and must not keep guests from booking.
     pub(crate) fn album(&self, hotel: HotelId) -> Album {
-        self.app.row(hotel.0).ok().flatten().unwrap_or_default()
+        self.app.row(hotel).ok().flatten().unwrap_or_default()
     }
 
     pub(crate) fn view(

@@ -58,7 +58,7 @@ impl Media {
                 Entry::new(id, &photo.draft, State::Awaited { bytes: photo.bytes, until_ms });
             album.add(transaction, hotel, entry, now_ms)?;
             if self.inbox.is_some() {
-                transaction.put(id, &Open(until_ms));
+                transaction.put(PhotoId(id), &Open(until_ms));
             }
             album.save(transaction, hotel);
             transaction.answer(&(id, until_ms, own_url));
@@ -121,7 +121,7 @@ impl Media {
     }
 
     fn state_of(&self, id: PhotoId) -> Option<(HotelId, State)> {
-        let Owner(hotel) = self.app.row(id.0).ok()??;
+        let Owner(hotel) = self.app.row(id).ok()??;
         Some((hotel, self.album(hotel).find(id).ok()?.1.state))
     }
 
@@ -156,7 +156,7 @@ impl Media {
             if let Some(hotel) = self.app.reader().hotel_by_id(hotel).filter(|_| outcome.is_ok()) {
                 self.app.queue_addition(transaction, &hotel, AdditionId::Photo(id.0));
             }
-            transaction.remove::<Open>(id.0);
+            transaction.remove::<Open>(id);
             album.save(transaction, hotel);
             Ok::<_, Error>((true, Some(sent)))
         });

@@ -29,7 +29,7 @@ impl From<Error> for Unwritten {
 
 /// Issues every credit note that the booking lacks. Rules 2 must be in force.
 pub async fn issue_due(app: &App, id: BookingId) -> Result<(), Error> {
-    if !app.has_row::<OfBooking>(id.0) {
+    if !app.has_row::<OfBooking>(id) {
         return Ok(());
     }
     let known = match app.reader().booking(id) {

@@ -48,7 +48,7 @@ impl Change {
     fn booking(self, app: &App) -> Option<BookingId> {
         match self {
             Self::Ledger(id) => Some(id),
-            Self::Document(id) => Some(app.row::<Receipt>(id.0).ok()??.booking),
+            Self::Document(id) => Some(app.row::<Receipt>(id).ok()??.booking),
         }
     }
 }
@@ -111,6 +111,6 @@ fn bookings_of(app: &App, changes: Vec<Change>) -> BTreeSet<BookingId> {
 
 /// The next bookings that have receipts, by id.
 fn with_receipts(app: &App, after: Option<BookingId>) -> Vec<BookingId> {
-    let ids = ids_of::<OfBooking>(app.reader(), after.map(|id| id.0));
-    ids.take(CREDIT_BOOKINGS_PER_LOOK).map(BookingId).collect()
+    let ids = ids_of::<OfBooking>(app.reader(), after);
+    ids.take(CREDIT_BOOKINGS_PER_LOOK).collect()
 }

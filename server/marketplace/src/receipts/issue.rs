@@ -63,7 +63,7 @@ impl Receipts<'_> {
         key: Idempotency,
     ) -> Result<Done<ReceiptView>, Error> {
         let applied = self.app.on_behalf_of(self.caller).transact(Some(key), |transaction| {
-            let mut receipt = self.visible(transaction.get(id.0)?)?;
+            let mut receipt = self.visible(transaction.get(id)?)?;
             let hotel = self.app.reader().hotel(hotel_of(id.0));
             let hotel = hotel.filter(|hotel| self.caller.manages(hotel));
             let hotel = hotel.ok_or(Error::NotFound(Thing::Receipt))?;
@@ -72,8 +72,8 @@ impl Receipts<'_> {
                 receipt.voided = Some(Voided { at_ms, reason, replaced_by: None });
                 write_void(transaction, &hotel, &receipt)?;
                 // It brings an archived list back into memory, where the worker finds it.
-                let list: OfBooking = transaction.get(receipt.booking.0)?.ok_or(Error::Internal)?;
-                transaction.put(receipt.booking.0, &list);
+                let list: OfBooking = transaction.get(receipt.booking)?.ok_or(Error::Internal)?;
+                transaction.put(receipt.booking, &list);
             }
             transaction.answer(&receipt);
             Ok::<_, Error>(())
@@ -108,7 +108,7 @@ impl Receipts<'_> {
 
         let buyer = self.buyer(booking, buyer, &replaced)?;
         let terms = &booking.terms;
-        let seller = seller::current(hotel, transaction.get(hotel.id.0)?);
+        let seller = seller::current(hotel, transaction.get(hotel.id)?);
         let is_tax_invoice = seller.is_some()
             && terms.taxed_by(hotel).1.vat
             && buyer.as_ref().is_some_and(|(buyer, _)| buyer.address.is_some());
@@ -194,10 +194,13 @@ fn write_void(
         return Err(ReceiptError::Limit.into());
     }
     let action = if is_credit_note { "credit_note_voided" } else { "receipt_voided" };
-    transaction.put(voided.id, voided);
+    transaction.put(ReceiptId(voided.id), voided);
     transaction.note(note(hotel, action, Some(ReceiptId(voided.id))));
     for own in issued.correcting(Some(voided.id)).into_iter().filter(|it| it.is_valid()) {
-        transaction.put(own.record.id, &Receipt { voided: voided.voided, ..own.record.clone() });
+        transaction.put(
+            ReceiptId(own.record.id),
+            &Receipt { voided: voided.voided, ..own.record.clone() },
+        );
         transaction.note(note(hotel, "credit_note_voided", Some(ReceiptId(own.record.id))));
     }
     Ok(())

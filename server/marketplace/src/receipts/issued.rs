@@ -41,11 +41,11 @@ pub struct Issued {
 
 impl Issued {
     pub fn read(transaction: &mut Transaction<'_>, booking: BookingId) -> Result<Self, Error> {
-        let ids = transaction.get::<OfBooking>(booking.0)?.unwrap_or_default().ids;
+        let ids = transaction.get::<OfBooking>(booking)?.unwrap_or_default().ids;
         let mut documents = Vec::new();
         for id in &ids {
-            let Some(record) = transaction.get::<Receipt>(*id)? else { continue };
-            let supplement = transaction.get::<Supplement>(*id)?.unwrap_or_default();
+            let Some(record) = transaction.get::<Receipt>(ReceiptId(*id))? else { continue };
+            let supplement = transaction.get::<Supplement>(ReceiptId(*id))?.unwrap_or_default();
             documents.push(Document { record, supplement });
         }
         Ok(Self { ids, documents })
@@ -85,7 +85,7 @@ impl Issued {
         let number = number_of(id);
         for earlier in self.unreplaced(document.corrects()) {
             let voided = earlier.voided.map(|it| Voided { replaced_by: Some(number), ..it });
-            transaction.put(earlier.id, &Receipt { voided, ..earlier.clone() });
+            transaction.put(ReceiptId(earlier.id), &Receipt { voided, ..earlier.clone() });
             document.record.replaces.push(number_of(earlier.id));
         }
         let is_credit_note = document.corrects().is_some();
@@ -95,13 +95,13 @@ impl Issued {
         transaction.put(record.letterhead, &Letterhead { head, until_ms: head_until_ms });
         let until_ms = record.expires_ms();
         if is_credit_note || supplement.baht.is_some() {
-            transaction.put(id, &Supplement { until_ms, ..supplement });
+            transaction.put(ReceiptId(id), &Supplement { until_ms, ..supplement });
         }
-        transaction.put(hotel.id.0, &LastNumber(number));
+        transaction.put(hotel.id, &LastNumber(number));
         let mut ids = self.ids.clone();
         ids.push(id);
-        transaction.put(record.booking.0, &OfBooking { ids, until_ms });
-        transaction.put(id, &record);
+        transaction.put(record.booking, &OfBooking { ids, until_ms });
+        transaction.put(ReceiptId(id), &record);
         let action = if is_credit_note { "credit_note_issued" } else { "receipt_issued" };
         transaction.note(note(hotel, action, Some(ReceiptId(id))));
         record
@@ -110,7 +110,7 @@ impl Issued {
 
 /// An id with the hotel's next number; `None` if its numbers are used up.
 pub fn next_id(transaction: &mut Transaction<'_>, hotel: &Hotel) -> Result<Option<u128>, Error> {
-    let LastNumber(last) = transaction.get(hotel.id.0)?.unwrap_or_default();
+    let LastNumber(last) = transaction.get(hotel.id)?.unwrap_or_default();
     let tail = (random::bits() as u64) << 16 | u64::from(hotel.id.group());
     Ok(last.checked_add(1).map(|number| id_of(hotel.ix, number, tail)))
 }

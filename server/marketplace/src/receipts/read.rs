@@ -34,7 +34,7 @@ pub struct Receipts<'a> {
 impl Receipts<'_> {
     /// For who made the booking, and who manages the hotel.
     pub fn read(self, id: ReceiptId) -> Result<ReceiptView, Error> {
-        self.view(&self.visible(self.app.row(id.0)?)?)
+        self.view(&self.visible(self.app.row(id)?)?)
     }
 
     /// Oldest first.
@@ -45,15 +45,15 @@ impl Receipts<'_> {
     ) -> Result<Page<ReceiptView>, Error> {
         self.app.on_behalf_of(self.caller).visible_booking(id).await?;
         let (after, most) = paging.by_id()?;
-        let ids = self.app.row::<OfBooking>(id.0)?.unwrap_or_default().ids;
+        let ids = self.app.row::<OfBooking>(id)?.unwrap_or_default().ids;
         self.page(most, ids.into_iter().filter(|id| Some(*id) > after))
     }
 
     /// For an export: those of a booking that the caller may read, oldest first.
     pub fn readable_of(self, id: BookingId) -> Result<Vec<ReceiptView>, Error> {
         let mut views = Vec::new();
-        for id in self.app.row::<OfBooking>(id.0)?.unwrap_or_default().ids {
-            if let Ok(receipt) = self.visible(self.app.row(id)?) {
+        for id in self.app.row::<OfBooking>(id)?.unwrap_or_default().ids {
+            if let Ok(receipt) = self.visible(self.app.row(ReceiptId(id))?) {
                 views.push(self.view(&receipt)?);
             }
         }
@@ -70,7 +70,7 @@ impl Receipts<'_> {
             return Err(page::foreign_cursor().into());
         }
         let after = cursor.max(Some(id_of(hotel, params.after_number.unwrap_or(0), u64::MAX)));
-        let LastNumber(last) = self.app.row(id.0)?.unwrap_or_default();
+        let LastNumber(last) = self.app.row(id)?.unwrap_or_default();
         let first = self.first_kept(hotel, after.map_or(0, number_of).saturating_add(1), last)?;
         // More than the page needs, in case some expire meanwhile.
         let ids = self.numbered(hotel, first, first.saturating_add(2 * most as u32))?;
@@ -86,7 +86,7 @@ impl Receipts<'_> {
         let mut number = first;
         while first < last {
             match self.numbered(hotel, number, number)?.first() {
-                Some(id) if self.app.row::<Receipt>(*id)?.is_some() => last = number,
+                Some(id) if self.app.row::<Receipt>(ReceiptId(*id))?.is_some() => last = number,
                 _ => first = number + 1,
             }
             number = first.midpoint(last);
@@ -100,7 +100,8 @@ impl Receipts<'_> {
         most: usize,
         ids: impl Iterator<Item = u128>,
     ) -> Result<Page<ReceiptView>, Error> {
-        let kept = ids.filter_map(|id| Some((id.to_be_bytes(), self.app.row(id).transpose()?)));
+        let kept =
+            ids.filter_map(|id| Some((id.to_be_bytes(), self.app.row(ReceiptId(id)).transpose()?)));
         let Page { items, next_cursor } = cut(most, kept);
         let items = items.into_iter().map(|receipt| self.view(&receipt?));
         Ok(Page { items: items.collect::<Result<_, _>>()?, next_cursor })
@@ -135,7 +136,7 @@ impl Receipts<'_> {
         };
         let zone = Zone::find(&head.zone).unwrap_or_else(|| hotel.zone.clone());
         let Supplement { credit, baht: in_baht, .. } =
-            self.app.row::<Supplement>(receipt.id)?.unwrap_or_default();
+            self.app.row::<Supplement>(ReceiptId(receipt.id))?.unwrap_or_default();
         let signed =
             |amount: Amount| if credit.is_some() { amount.saturating_neg() } else { amount };
         let money = |amount: Amount| Money::new(signed(amount), receipt.currency);

@@ -18,7 +18,7 @@ impl Receipts<'_> {
     /// For those who manage the hotel.
     pub fn seller(self, id: HotelId) -> Result<HotelSellerView, Error> {
         let hotel = self.app.on_behalf_of(self.caller).own_hotel(id)?;
-        Ok(view(&hotel, self.app.row(id.0)?))
+        Ok(view(&hotel, self.app.row(id)?))
     }
 
     /// For later receipts. `version` is the one that the caller has read; `None` for any.
@@ -39,11 +39,11 @@ impl Receipts<'_> {
         let set = self.app.transact(|transaction| {
             transaction.by_caller(self.caller)?;
             let hotel = self.app.on_behalf_of(self.caller).own_hotel(id)?;
-            let before = view(&hotel, transaction.get(id.0)?).version;
+            let before = view(&hotel, transaction.get(id)?).version;
             check_version(version, before)?;
             let after =
                 OfHotel { version: before + 1, partner: hotel.partner, seller: seller.clone() };
-            transaction.put(id.0, &after);
+            transaction.put(id, &after);
             transaction.note(note(&hotel, "seller_changed", None));
             Ok(view(&hotel, Some(after)))
         });

@@ -3,12 +3,12 @@
 //! **Invariant:** nothing about a buyer is here unless it is encrypted with the guest's key.
 
 use bincode::{Decode, Encode};
-use holdfast_api_types::receipt::{CreditReason, Purpose, Reason, Seller};
+use holdfast_api_types::receipt::{CreditReason, Purpose, Reason, ReceiptId, Seller};
 use holdfast_engine::Principal;
 use holdfast_engine::booking::Sealed;
 use holdfast_engine::catalogue::Text;
 use holdfast_engine::civil::{LogTimeMs, Night};
-use holdfast_engine::ids::{BookingId, HotelIx, PartnerId};
+use holdfast_engine::ids::{BookingId, HotelId, HotelIx, PartnerId};
 use holdfast_engine::money::{Amount, Currency};
 
 use crate::receipts::limits::RECEIPT_MS_KEPT;
@@ -140,6 +140,7 @@ pub const fn number_of(id: u128) -> u32 {
 }
 
 impl Row for Receipt {
+    type Id = ReceiptId;
     const TABLE: Table = Table::Receipts;
     const IS_ARCHIVED: bool = true;
 
@@ -149,6 +150,7 @@ impl Row for Receipt {
 }
 
 impl Row for Supplement {
+    type Id = ReceiptId;
     const TABLE: Table = Table::ReceiptSupplements;
     const IS_ARCHIVED: bool = true;
 
@@ -158,6 +160,7 @@ impl Row for Supplement {
 }
 
 impl Row for OfBooking {
+    type Id = BookingId;
     const TABLE: Table = Table::ReceiptLists;
     const IS_ARCHIVED: bool = true;
 
@@ -167,14 +170,17 @@ impl Row for OfBooking {
 }
 
 impl Row for LastNumber {
+    type Id = HotelId;
     const TABLE: Table = Table::ReceiptNumbers;
 }
 
 impl Row for OfHotel {
+    type Id = HotelId;
     const TABLE: Table = Table::Sellers;
 }
 
 impl Row for Letterhead {
+    type Id = u128;
     const TABLE: Table = Table::Letterheads;
 
     fn expires_ms(&self) -> Option<LogTimeMs> {

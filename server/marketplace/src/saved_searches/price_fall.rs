@@ -35,10 +35,10 @@ struct Fall {
 async fn check_price(app: &App, id: u128, watch: &Watch) -> Result<Option<LogTimeMs>, Error> {
     let user = watch.user;
     // What cannot be read is logged, and must not keep the other users from their mails.
-    if !app.row::<User>(user.0).ok().flatten().is_some_and(|user| is_mailed(&user)) {
+    if !app.row::<User>(user).ok().flatten().is_some_and(|user| is_mailed(&user)) {
         return Ok(None);
     }
-    if let Ok(Some(Pause(until))) = app.row(user.0) {
+    if let Ok(Some(Pause(until))) = app.row(user) {
         return Ok(Some(until));
     }
     let searches = saved_searches_of(app, user).unwrap_or_default();
@@ -57,7 +57,7 @@ fn queue_falls(
     user: UserId,
     searches: &[SavedSearch],
 ) -> Result<(), Error> {
-    if transaction.get::<Pause>(user.0)?.is_some() {
+    if transaction.get::<Pause>(user)?.is_some() {
         return Err(Error::Replaced);
     }
     transaction.check_room::<Letter>(MAILS_WAITING_MAX)?;
@@ -74,7 +74,7 @@ fn queue_falls(
     if !falls.is_empty() {
         let now = app.now_ms();
         transaction.put(app.mint(0), &Letter::new(Content::PriceFall { user, falls }, now));
-        transaction.put(user.0, &Pause(now + PRICE_MAIL_PAUSE_MS));
+        transaction.put(user, &Pause(now + PRICE_MAIL_PAUSE_MS));
     }
     Ok(())
 }

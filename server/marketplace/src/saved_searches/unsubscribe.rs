@@ -35,7 +35,7 @@ pub async fn unsubscribe(app: &App, token: &str) -> Result<Done<()>, Error> {
     let sealer = app.sealer();
     let user = user_of(sealer, token).ok_or(AccountError::MailToken)?;
     let stopped = app.transact(|transaction| {
-        let mut list: List = transaction.get(user.0)?.unwrap_or_default();
+        let mut list: List = transaction.get(user)?.unwrap_or_default();
         let mut has_changed = false;
         for search in &mut list.0 {
             let Some(watch) = search.watch.take() else { continue };
@@ -46,7 +46,7 @@ pub async fn unsubscribe(app: &App, token: &str) -> Result<Done<()>, Error> {
             has_changed = true;
         }
         if has_changed {
-            transaction.put(user.0, &list);
+            transaction.put(user, &list);
         }
         Ok(())
     });

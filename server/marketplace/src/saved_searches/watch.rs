@@ -71,6 +71,7 @@ pub struct Shelf(u32);
 pub struct Pause(pub LogTimeMs);
 
 impl Row for Watch {
+    type Id = u128;
     const TABLE: Table = Table::PriceWatches;
 
     fn expires_ms(&self) -> Option<LogTimeMs> {
@@ -79,6 +80,7 @@ impl Row for Watch {
 }
 
 impl Row for Pause {
+    type Id = UserId;
     const TABLE: Table = Table::PriceMailPauses;
 
     fn expires_ms(&self) -> Option<LogTimeMs> {

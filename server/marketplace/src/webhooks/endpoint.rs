@@ -63,10 +63,12 @@ pub struct Request {
 pub struct Listed(pub Vec<u128>);
 
 impl Row for Endpoint {
+    type Id = WebhookId;
     const TABLE: Table = Table::Webhooks;
 }
 
 impl Row for Listed {
+    type Id = PartnerId;
     const TABLE: Table = Table::WebhookLists;
 }
 

@@ -31,6 +31,7 @@ pub struct Attempt {
 pub struct Page(pub Vec<Attempt>);
 
 impl Row for Page {
+    type Id = u128;
     const TABLE: Table = Table::WebhookAttempts;
 }
 

@@ -55,12 +55,12 @@ impl Webhooks {
         self.check_known(&draft.types)?;
         acting.make_known(partner).await?;
         let applied = acting.transact(Some(key), |transaction| {
-            let mut listed = transaction.get::<Listed>(partner.0)?.unwrap_or_default();
+            let mut listed = transaction.get::<Listed>(partner)?.unwrap_or_default();
             check_room(listed.0.len(), WEBHOOKS_PER_PARTNER_MAX)?;
             transaction.check_capacity::<Endpoint>()?;
             listed.0.push(id);
             listed.0.sort_unstable();
-            transaction.put(partner.0, &listed);
+            transaction.put(partner, &listed);
             let endpoint = Endpoint {
                 id,
                 partner,
@@ -89,7 +89,7 @@ impl Webhooks {
         key: Idempotency,
     ) -> Result<Done<WebhookView>, Error> {
         let applied = self.app.on_behalf_of(caller).transact(Some(key), |transaction| {
-            let mut endpoint = own(caller, transaction.get(id.0)?)?;
+            let mut endpoint = own(caller, transaction.get(id)?)?;
             endpoint.previous = Some((endpoint.salt, self.app.now_ms() + SECRET_OVERLAP_MS));
             endpoint.salt = random::bits();
             endpoint.version += 1;
@@ -111,7 +111,7 @@ impl Webhooks {
         self.check_known(amendment.types.as_deref().unwrap_or_default())?;
         let amended = self.app.transact(|transaction| {
             transaction.by_caller(caller)?;
-            let mut endpoint = own(caller, transaction.get(id.0)?)?;
+            let mut endpoint = own(caller, transaction.get(id)?)?;
             check_version(version, endpoint.version)?;
             if url.is_some() || amendment.status == Some(Status::Active) {
                 endpoint.epoch += 1;
@@ -124,7 +124,7 @@ impl Webhooks {
                 None => endpoint.disabled,
             };
             endpoint.version += 1;
-            transaction.put(id.0, &endpoint);
+            transaction.put(id, &endpoint);
             transaction.note(endpoint.note("changed"));
             self.view(&endpoint)
         });
@@ -134,16 +134,16 @@ impl Webhooks {
     pub async fn remove(&self, caller: &Principal, id: WebhookId) -> Result<Done<()>, Error> {
         let removed = self.app.transact(|transaction| {
             transaction.by_caller(caller)?;
-            let endpoint = own(caller, transaction.get(id.0)?)?;
-            let mut listed = transaction.get::<Listed>(endpoint.partner.0)?.unwrap_or_default();
+            let endpoint = own(caller, transaction.get(id)?)?;
+            let mut listed = transaction.get::<Listed>(endpoint.partner)?.unwrap_or_default();
             listed.0.retain(|other| *other != id.0);
             if listed.0.is_empty() {
-                transaction.remove::<Listed>(endpoint.partner.0);
+                transaction.remove::<Listed>(endpoint.partner);
             } else {
-                transaction.put(endpoint.partner.0, &listed);
+                transaction.put(endpoint.partner, &listed);
             }
-            transaction.remove::<Endpoint>(id.0);
-            transaction.remove::<Progress>(id.0);
+            transaction.remove::<Endpoint>(id);
+            transaction.remove::<Progress>(id);
             log::remove(transaction, id.0);
             transaction.note(endpoint.note("removed"));
             Ok(())
@@ -160,7 +160,7 @@ impl Webhooks {
         key: Idempotency,
     ) -> Result<Done<QueuedView>, Error> {
         let applied = self.app.on_behalf_of(caller).transact(Some(key), |transaction| {
-            let mut endpoint = own(caller, transaction.get(id.0)?)?;
+            let mut endpoint = own(caller, transaction.get(id)?)?;
             let (delivery, kind) = match again {
                 Some(delivery) => (delivery.0, self.kind_of(&endpoint, delivery)?),
                 None => (message::new_test_id(), message::TEST.to_owned()),
@@ -172,7 +172,7 @@ impl Webhooks {
                 return Err(Error::Webhook(WebhookError::Busy { most: WEBHOOK_REQUESTS_MAX }));
             }
             endpoint.requests.push(Request { number, delivery, kind });
-            transaction.put(id.0, &endpoint);
+            transaction.put(id, &endpoint);
             transaction.note(endpoint.note(if again.is_some() { "redelivered" } else { "tested" }));
             transaction.answer(&delivery);
             Ok(())
@@ -182,16 +182,16 @@ impl Webhooks {
     }
 
     pub fn read(&self, caller: &Principal, id: WebhookId) -> Result<WebhookView, Error> {
-        self.view(&own(caller, self.app.row(id.0)?)?)
+        self.view(&own(caller, self.app.row(id)?)?)
     }
 
     /// Oldest first.
     pub fn list(&self, caller: &Principal, paging: &Paging) -> Result<Page<WebhookView>, Error> {
         let (after, most) = paging.by_id()?;
-        let listed = self.app.row::<Listed>(partner_of(caller)?.0)?.unwrap_or_default();
+        let listed = self.app.row::<Listed>(partner_of(caller)?)?.unwrap_or_default();
         let mut views = Vec::new();
         for id in listed.0.into_iter().filter(|id| Some(*id) > after) {
-            if let Some(endpoint) = self.app.row(id)? {
+            if let Some(endpoint) = self.app.row(WebhookId(id))? {
                 views.push((id.to_be_bytes(), self.view(&endpoint)?));
             }
         }
@@ -206,7 +206,7 @@ impl Webhooks {
         paging: &Paging,
     ) -> Result<Page<DeliveryView>, Error> {
         let (before, most) = paging.by_id()?;
-        own(caller, self.app.row(id.0)?)?;
+        own(caller, self.app.row(id)?)?;
         let attempts = log::read(&self.app, id.0)?.into_iter().map(|it| (it.number.into(), it));
         let older = attempts.filter(|(number, _)| before.is_none_or(|before| *number < before));
         Ok(cut(most, older.map(|(number, attempt)| (u128::to_be_bytes(number), attempt.view()))))
@@ -247,7 +247,7 @@ impl Webhooks {
     ) -> Result<(), Error> {
         let breaker = Progress::stored(&self.app, &endpoint)?.breaker;
         let at_ms = self.app.now_ms();
-        transaction.put(endpoint.id, &endpoint);
+        transaction.put(WebhookId(endpoint.id), &endpoint);
         transaction.answer(&WithSecret { endpoint, breaker, by: caller.user, at_ms });
         Ok(())
     }

@@ -4,6 +4,7 @@
 //! without events needs no write.
 
 use bincode::{Decode, Encode};
+use holdfast_api_types::webhook::WebhookId;
 use holdfast_replication::feed::Position;
 
 use super::endpoint::Endpoint;
@@ -38,20 +39,18 @@ pub struct Floor {
 }
 
 impl Row for Progress {
+    type Id = WebhookId;
     const TABLE: Table = Table::WebhookProgress;
 }
 
 impl Row for Floor {
+    type Id = ();
     const TABLE: Table = Table::WebhookFloor;
-}
-
-impl Floor {
-    pub const ID: u128 = 0;
 }
 
 impl Progress {
     pub fn stored(app: &App, endpoint: &Endpoint) -> Result<Self, Error> {
-        let mut progress = app.row(endpoint.id)?.unwrap_or(Self {
+        let mut progress = app.row(WebhookId(endpoint.id))?.unwrap_or(Self {
             after: endpoint.created_after,
             ahead: Vec::new(),
             is_behind: true,

@@ -60,7 +60,7 @@ impl Webhooks {
     }
 
     async fn lead(self: Arc<Self>, seats: Seats) {
-        if !self.any() && !self.app.has_row::<Floor>(Floor::ID) {
+        if !self.any() && !self.app.has_row::<Floor>(()) {
             return;
         }
         let term = async { Runner::take_over(&self, seats).await?.run().await };
@@ -89,9 +89,9 @@ impl Runner {
         let app = &webhooks.app;
         let claimed = app.transact(|transaction| {
             let applied = Position::after_entry(app.reader().applied_index());
-            let position = transaction.get::<Floor>(Floor::ID)?.map_or(applied, |it| it.position);
+            let position = transaction.get::<Floor>(())?.map_or(applied, |it| it.position);
             let floor = Floor { runner: random::bits(), position };
-            transaction.put(Floor::ID, &floor);
+            transaction.put((), &floor);
             Ok::<_, Error>(floor)
         });
         let mut floor = claimed.await?.made;
@@ -104,7 +104,7 @@ impl Runner {
         for (id, endpoint) in app.rows::<Endpoint>(None) {
             // If changes after the floor are gone, any webhook may have lost some.
             if slots.load(&endpoint)? || gap.is_some() {
-                slots.wake(id, floor.position);
+                slots.wake(id.0, floor.position);
             }
         }
         floor.position = follower.position();
@@ -174,7 +174,7 @@ impl Runner {
     async fn noted(&mut self, partner: PartnerId, noted: &Noted) -> Result<(), Error> {
         let id = noted.after.as_deref().and_then(|id| id.parse::<WebhookId>().ok());
         let Some((id, action)) = id.zip(noted.action.strip_prefix(ACTION)) else { return Ok(()) };
-        let Some(endpoint) = self.webhooks.app.row::<Endpoint>(id.0)? else {
+        let Some(endpoint) = self.webhooks.app.row::<Endpoint>(id)? else {
             self.slots.forget(partner, id.0);
             return Ok(());
         };

@@ -78,8 +78,10 @@ impl Turn {
         let webhooks = self.webhooks.clone();
         let app = &webhooks.app;
         // First, so that a change after the next line is noticed.
-        let version = app.reader().registry().version(Endpoint::key(self.id));
-        let Some(endpoint) = app.row::<Endpoint>(self.id)? else { return Ok(Next::Disabled) };
+        let version = app.reader().registry().version(Endpoint::key(WebhookId(self.id)));
+        let Some(endpoint) = app.row::<Endpoint>(WebhookId(self.id))? else {
+            return Ok(Next::Disabled);
+        };
         self.progress.enter(endpoint.epoch);
         let request = endpoint.requests.iter().find(|it| it.number > self.progress.requests);
         match (request, self.progress.breaker) {
@@ -201,10 +203,10 @@ impl Turn {
         };
         let disabled = self.webhooks.app.transact(|transaction| {
             let is_same = |it: &Endpoint| it.epoch == endpoint.epoch && it.disabled.is_none();
-            if let Some(mut endpoint) = transaction.get(endpoint.id)?.filter(is_same) {
+            if let Some(mut endpoint) = transaction.get(WebhookId(endpoint.id))?.filter(is_same) {
                 endpoint.disabled = Some(reason);
                 endpoint.version += 1;
-                transaction.put(endpoint.id, &endpoint);
+                transaction.put(WebhookId(endpoint.id), &endpoint);
                 transaction.note(endpoint.note(GIVEN_UP));
             }
             Ok(())

@@ -1,10 +1,10 @@
 //! The rows of users and imports, which are records of the registry.
 
+use holdfast_engine::Reader;
 use holdfast_engine::ids::{ImportId, UserId};
-use holdfast_engine::{Reader, codec};
 use holdfast_marketplace::accounts::users::User;
 use holdfast_marketplace::imports::Job;
-use holdfast_marketplace::registry::{Row, ids_of};
+use holdfast_marketplace::registry::{Row, RowId, decode_row, ids_of};
 
 use super::{Rows, word};
 use crate::Error;
@@ -41,7 +41,7 @@ table! {
 
 impl Rows {
     pub fn user(&mut self, state: &Reader, id: UserId) -> Result<(), Error> {
-        match read(state, id.0)? {
+        match read::<User>(state, id)? {
             Some(user) => self.account(Action::Upsert, &user),
             None => id.put(self.begin(&USERS, Action::Delete)),
         }
@@ -53,16 +53,17 @@ impl Rows {
         for id in ids_of::<Job>(state, None) {
             let version = state.registry().version(Job::key(id));
             if version.is_some_and(|it| it.index > after)
-                && let Some(job) = read(state, id)?
+                && let Some(job) = read::<Job>(state, id)?
             {
-                self.import(Action::Upsert, ImportId(id), &job);
+                self.import(Action::Upsert, id, &job);
             }
         }
         Ok(())
     }
 }
 
-fn read<R: Row>(state: &Reader, id: u128) -> Result<Option<R>, Error> {
-    let row = state.registry().get(R::key(id)).map(|it| codec::decode(&it.value.bytes));
-    row.transpose().map_err(|_| Error::Lacking(format!("record {id:x} of {:?}", R::TABLE)))
+fn read<R: Row>(state: &Reader, id: R::Id) -> Result<Option<R>, Error> {
+    let row = state.registry().get(R::key(id)).map(|it| decode_row(&it.value.bytes));
+    row.transpose()
+        .map_err(|_| Error::Lacking(format!("record {:x} of {:?}", id.to_bits(), R::TABLE)))
 }

@@ -23,10 +23,12 @@ pub struct Addition(pub AdditionId);
 pub struct Withheld(pub String);
 
 impl Row for Addition {
+    type Id = u128;
     const TABLE: Table = Table::Additions;
 }
 
 impl Row for Withheld {
+    type Id = u128;
     const TABLE: Table = Table::Withheld;
 }
 

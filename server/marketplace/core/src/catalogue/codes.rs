@@ -32,6 +32,7 @@ pub struct HotelCodes {
 struct Codes(Vec<(u128, String)>);
 
 impl Row for Codes {
+    type Id = u128;
     const TABLE: Table = Table::CatalogueCodes;
 }
 

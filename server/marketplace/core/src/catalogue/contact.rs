@@ -12,12 +12,13 @@ use crate::app::App;
 use crate::registry::{Row, Table, Transaction};
 
 impl Row for Contact {
+    type Id = HotelId;
     const TABLE: Table = Table::Contacts;
 }
 
 impl App {
     pub fn contact_of(&self, hotel: &Hotel) -> Contact {
-        self.row(hotel.id.0).ok().flatten().unwrap_or_default()
+        self.row(hotel.id).ok().flatten().unwrap_or_default()
     }
 
     /// All that a partner has set.
@@ -31,11 +32,11 @@ impl App {
         hotel: HotelId,
         body: &HotelBody,
     ) -> Result<(), Error> {
-        let before: Contact = transaction.get(hotel.0)?.unwrap_or_default();
+        let before: Contact = transaction.get(hotel)?.unwrap_or_default();
         let contact = body.contact(before.clone())?;
         if contact != before {
             self.require(Feature::CatalogueRecords)?;
-            transaction.put(hotel.0, &contact);
+            transaction.put(hotel, &contact);
         }
         Ok(())
     }

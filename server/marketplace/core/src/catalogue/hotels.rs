@@ -26,13 +26,14 @@ use crate::registry::{Row, Table};
 struct Returned(String);
 
 impl Row for Returned {
+    type Id = HotelId;
     const TABLE: Table = Table::ReturnedHotels;
 }
 
 impl App {
     /// Why an admin has returned a hotel, until it is submitted again.
     pub fn return_reason(&self, hotel: &Hotel) -> Option<String> {
-        let Returned(reason) = self.row(hotel.id.0).ok()??;
+        let Returned(reason) = self.row(hotel.id).ok()??;
         (hotel.status == HotelStatus::Draft).then_some(reason)
     }
 
@@ -164,7 +165,7 @@ impl OnBehalfOf<'_> {
             } else {
                 partners::keep_off_sale(transaction, &hotel)?;
             }
-            transaction.remove::<Returned>(id.0);
+            transaction.remove::<Returned>(id);
             let set = self.set_status(&hotel, status);
             transaction.along(Along::SetHotelStatus { set, version: hotel.version });
             Ok(())
@@ -185,7 +186,7 @@ impl OnBehalfOf<'_> {
             if hotel.status != HotelStatus::Pending {
                 return Err(Error::HotelStatus(None));
             }
-            transaction.put(id.0, &Returned(reason.to_owned()));
+            transaction.put(id, &Returned(reason.to_owned()));
             transaction.note(Note {
                 after: Some(reason.to_owned()),
                 ..moderation::note(&id, &hotel, "returned")

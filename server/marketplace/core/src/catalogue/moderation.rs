@@ -45,10 +45,12 @@ pub struct Change {
 struct Waiting(HotelId);
 
 impl Row for Change {
+    type Id = HotelId;
     const TABLE: Table = Table::Changes;
 }
 
 impl Row for Waiting {
+    type Id = ChangeId;
     const TABLE: Table = Table::ChangesWaiting;
 }
 
@@ -85,7 +87,7 @@ impl App {
 
     /// The hotel's change that waits or was returned.
     pub fn change_of(&self, hotel: &Hotel) -> Option<Change> {
-        let change: Change = self.row(hotel.id.0).ok()??;
+        let change: Change = self.row(hotel.id).ok()??;
         Some(Change { current: Listing::of(&hotel.draft), ..change })
     }
 
@@ -95,9 +97,9 @@ impl App {
 
     /// The changes that wait for an admin, oldest first, after the one with this id.
     pub fn changes_waiting(&self, after: Option<u128>) -> impl Iterator<Item = Change> {
-        self.rows(after).filter_map(|(id, Waiting(hotel))| {
+        self.rows::<Waiting>(after.map(ChangeId)).filter_map(|(id, Waiting(hotel))| {
             let change = self.change_of(&*self.reader().hotel_by_id(hotel)?);
-            change.filter(|change| change.id == ChangeId(id))
+            change.filter(|change| change.id == id)
         })
     }
 }
@@ -117,7 +119,7 @@ impl OnBehalfOf<'_> {
             return Ok(draft);
         }
         let draft = current.clone().put_into(draft);
-        let known = transaction.get::<Change>(hotel.id.0)?;
+        let known = transaction.get::<Change>(hotel.id)?;
         // A system that sends its data again and again keeps its place in the queue.
         if known.is_some_and(|known| known.is_waiting() && known.proposed == proposed) {
             return Ok(draft);
@@ -126,8 +128,8 @@ impl OnBehalfOf<'_> {
         let id = ChangeId(self.app.mint(hotel.id.group()));
         let created_ms = self.app.now_ms();
         let change = Change { id, hotel: hotel.id, current, proposed, verdict: None, created_ms };
-        transaction.put(hotel.id.0, &change);
-        transaction.put(id.0, &Waiting(hotel.id));
+        transaction.put(hotel.id, &change);
+        transaction.put(id, &Waiting(hotel.id));
         transaction.note(note(&id, hotel, "proposed"));
         Ok(draft)
     }
@@ -142,7 +144,7 @@ impl OnBehalfOf<'_> {
         let applied = self.transact(None, |transaction| {
             let hotel = self.own_hotel(id)?;
             super::check_version(version, hotel.version)?;
-            if let Some(change) = transaction.get::<Change>(id.0)? {
+            if let Some(change) = transaction.get::<Change>(id)? {
                 discard(transaction, id)?;
                 transaction.note(note(&change.id, &hotel, "withdrawn"));
             }
@@ -160,8 +162,8 @@ impl OnBehalfOf<'_> {
         key: Idempotency,
     ) -> Result<Done<Change>, Error> {
         let applied = self.transact(Some(key), |transaction| {
-            let Waiting(hotel) = transaction.get(id.0)?.ok_or(Error::NotFound(Thing::Change))?;
-            let change: Change = transaction.get(hotel.0)?.ok_or(Error::NotFound(Thing::Change))?;
+            let Waiting(hotel) = transaction.get(id)?.ok_or(Error::NotFound(Thing::Change))?;
+            let change: Change = transaction.get(hotel)?.ok_or(Error::NotFound(Thing::Change))?;
             let hotel = self.own_hotel(hotel)?;
             let current = Listing::of(&hotel.draft);
             let change = Change { current, verdict: Some(verdict.clone()), ..change };
@@ -172,7 +174,7 @@ impl OnBehalfOf<'_> {
                     .along(self.replace(&hotel, change.proposed.put_into(hotel.draft.clone())));
                 transaction.note(note(&id, &hotel, "approved"));
             } else {
-                transaction.put(hotel.id.0, &change);
+                transaction.put(hotel.id, &change);
                 let after = change.returned_because().map(str::to_owned);
                 transaction.note(Note { after, ..note(&id, &hotel, "returned") });
             }
@@ -184,9 +186,9 @@ impl OnBehalfOf<'_> {
 
 /// Removes the hotel's change, if it has one.
 pub(super) fn discard(transaction: &mut Transaction<'_>, hotel: HotelId) -> Result<(), Error> {
-    if let Some(change) = transaction.get::<Change>(hotel.0)? {
-        transaction.remove::<Waiting>(change.id.0);
-        transaction.remove::<Change>(hotel.0);
+    if let Some(change) = transaction.get::<Change>(hotel)? {
+        transaction.remove::<Waiting>(change.id);
+        transaction.remove::<Change>(hotel);
     }
     Ok(())
 }

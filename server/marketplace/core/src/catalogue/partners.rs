@@ -41,10 +41,12 @@ pub struct Suspension {
 }
 
 impl Row for Application {
+    type Id = PartnerId;
     const TABLE: Table = Table::Applications;
 }
 
 impl Row for Suspension {
+    type Id = PartnerId;
     const TABLE: Table = Table::Suspensions;
 }
 
@@ -72,7 +74,7 @@ impl App {
 
     /// The organisations that wait for approval.
     pub fn pending_partners(&self) -> impl Iterator<Item = PartnerId> {
-        let applied = ids_of::<Application>(self.reader(), None).map(PartnerId);
+        let applied = ids_of::<Application>(self.reader(), None);
         applied.filter(|id| self.partner_status(*id) == Status::Pending)
     }
 
@@ -85,12 +87,12 @@ impl App {
     /// The same for several writes: all of them, or none.
     pub(crate) async fn count_pending_writes(&self, id: PartnerId, more: u32) -> Result<(), Error> {
         let counted = self.transact(|transaction| {
-            if let Some(Application { writes }) = transaction.get(id.0)? {
+            if let Some(Application { writes }) = transaction.get(id)? {
                 let writes = writes.saturating_add(more);
                 if writes > PENDING_WRITES_MAX {
                     return Err(Error::PendingWrites);
                 }
-                transaction.put(id.0, &Application { writes });
+                transaction.put(id, &Application { writes });
             }
             Ok(())
         });
@@ -98,7 +100,7 @@ impl App {
     }
 
     pub fn partner_status(&self, id: PartnerId) -> Status {
-        status_of(self.has_row::<Application>(id.0), self.has_row::<Suspension>(id.0))
+        status_of(self.has_row::<Application>(id), self.has_row::<Suspension>(id))
     }
 }
 
@@ -111,13 +113,13 @@ impl OnBehalfOf<'_> {
     ) -> Result<Done<Organisation>, Error> {
         let reader = self.app.reader();
         let approved = self.set_partner_status(id, Status::Approved, key, |transaction| {
-            if let Some(Suspension { mut hotels }) = transaction.get(id.0)? {
+            if let Some(Suspension { mut hotels }) = transaction.get(id)? {
                 hotels.retain(|ix| {
                     reader.hotel(*ix).is_some_and(|it| ready::check(self.app, &it).is_ok())
                 });
                 transaction.along(Along::Resume { partner: id, hotels });
             }
-            transaction.remove::<Suspension>(id.0);
+            transaction.remove::<Suspension>(id);
             Ok(())
         });
         approved.await
@@ -133,7 +135,7 @@ impl OnBehalfOf<'_> {
         let suspended = self.set_partner_status(id, Status::Suspended, key, |transaction| {
             let mut hotels = reader.hotels_of(id).to_vec();
             hotels.retain(|ix| reader.hotel(*ix).is_some_and(|it| it.status == HotelStatus::Live));
-            transaction.put(id.0, &Suspension { hotels: hotels.clone() });
+            transaction.put(id, &Suspension { hotels: hotels.clone() });
             transaction.along(Along::Suspend { partner: id, hotels });
             Ok(())
         });
@@ -156,7 +158,7 @@ impl OnBehalfOf<'_> {
             }
             let note = Note::new(Topic::Partner, &id, status.name()).of(id);
             transaction.note(note.changed(before.name(), status.name()));
-            transaction.remove::<Application>(id.0);
+            transaction.remove::<Application>(id);
             change(transaction)
         });
         Ok(applied.await?.with(Organisation { status, ..organisation }))
@@ -166,7 +168,7 @@ impl OnBehalfOf<'_> {
 /// Adds an organisation that waits for approval.
 pub fn apply(transaction: &mut Transaction<'_>, id: PartnerId, name: &str) -> Result<(), Error> {
     transaction.check_room::<Application>(PARTNERS_PENDING_MAX)?;
-    transaction.put(id.0, &Application { writes: 0 });
+    transaction.put(id, &Application { writes: 0 });
     transaction.along(Along::AddPartner(AddPartner { id, name: name.to_owned() }));
     Ok(())
 }
@@ -183,9 +185,9 @@ pub(crate) fn check_approved(
 
 /// Keeps a hotel suspended beyond the suspension of its organisation.
 pub(crate) fn keep_off_sale(transaction: &mut Transaction<'_>, hotel: &Hotel) -> Result<(), Error> {
-    if let Some(mut suspension) = transaction.get::<Suspension>(hotel.partner.0)? {
+    if let Some(mut suspension) = transaction.get::<Suspension>(hotel.partner)? {
         suspension.hotels.retain(|ix| *ix != hotel.ix);
-        transaction.put(hotel.partner.0, &suspension);
+        transaction.put(hotel.partner, &suspension);
     }
     Ok(())
 }
@@ -200,6 +202,6 @@ const fn status_of(has_applied: bool, is_suspended: bool) -> Status {
 
 /// The status, which holds until the transaction is applied.
 pub fn read_status(transaction: &mut Transaction<'_>, id: PartnerId) -> Result<Status, Error> {
-    let has_applied = transaction.get::<Application>(id.0)?.is_some();
-    Ok(status_of(has_applied, transaction.get::<Suspension>(id.0)?.is_some()))
+    let has_applied = transaction.get::<Application>(id)?.is_some();
+    Ok(status_of(has_applied, transaction.get::<Suspension>(id)?.is_some()))
 }

@@ -17,10 +17,11 @@ use crate::registry::{Row, Table};
 struct AgentQuota(u32);
 
 impl Row for AgentQuota {
+    type Id = ();
     const TABLE: Table = Table::AgentQuota;
 }
 
-const _: () = assert!(Table::AgentQuota as u8 == AGENT_QUOTA.table);
+const _: () = assert!(Table::AgentQuota as u8 == AGENT_QUOTA.table && AGENT_QUOTA.id == 0);
 
 impl App {
     /// Sets the room-nights that one agent may hold in one hotel; 0 for no limit. It does nothing
@@ -30,7 +31,7 @@ impl App {
             return Ok(());
         }
         let set = self.transact(|transaction| {
-            transaction.put(AGENT_QUOTA.id, &AgentQuota(room_nights));
+            transaction.put((), &AgentQuota(room_nights));
             Ok::<_, Error>(())
         });
         set.await.map(drop)

@@ -23,13 +23,14 @@ struct RememberedColumns {
 }
 
 impl Row for RememberedColumns {
+    type Id = HotelId;
     const TABLE: Table = Table::RememberedColumns;
 }
 
 impl App {
     /// From headings to their meanings.
     pub fn remembered_columns(&self, hotel: &Hotel) -> Result<BTreeMap<String, String>, Error> {
-        let stored = self.row::<RememberedColumns>(hotel.id.0)?;
+        let stored = self.row::<RememberedColumns>(hotel.id)?;
         let own = stored.filter(|stored| stored.partner == hotel.partner);
         Ok(own.into_iter().flat_map(|stored| stored.columns).collect())
     }
@@ -45,17 +46,17 @@ pub fn remember(
     if chosen.is_empty() {
         return Ok(());
     }
-    let stored = transaction.get::<RememberedColumns>(hotel.0)?;
+    let stored = transaction.get::<RememberedColumns>(hotel)?;
     let earlier = stored.filter(|stored| stored.partner == partner).map(|stored| stored.columns);
     let columns = updated(earlier.unwrap_or_default(), chosen);
-    transaction.put(hotel.0, &RememberedColumns { partner, columns });
+    transaction.put(hotel, &RememberedColumns { partner, columns });
     Ok(())
 }
 
 /// For a hotel that changes hands.
 pub(crate) fn forget(transaction: &mut Transaction<'_>, hotel: HotelId) -> Result<(), Error> {
-    if transaction.get::<RememberedColumns>(hotel.0)?.is_some() {
-        transaction.remove::<RememberedColumns>(hotel.0);
+    if transaction.get::<RememberedColumns>(hotel)?.is_some() {
+        transaction.remove::<RememberedColumns>(hotel);
     }
     Ok(())
 }

@@ -40,6 +40,7 @@ pub struct Open {
 }
 
 impl Row for Open {
+    type Id = u128;
     const TABLE: Table = Table::OpenPayments;
 
     fn expires_ms(&self) -> Option<LogTimeMs> {

@@ -34,6 +34,7 @@ pub struct Checkout {
 }
 
 impl Row for Checkout {
+    type Id = BookingId;
     const TABLE: Table = Table::Checkouts;
 
     fn expires_ms(&self) -> Option<LogTimeMs> {
@@ -48,7 +49,7 @@ impl App {
     }
 
     pub fn checkout(&self, id: BookingId) -> Result<Option<Checkout>, Error> {
-        self.row(id.0)
+        self.row(id)
     }
 
     /// Asks the provider what the guest has done, and makes the booking or frees the hold. While the
@@ -127,7 +128,7 @@ impl OnBehalfOf<'_> {
         // Otherwise the row stays, so that the provider's webhook can cancel a late payment.
         if self.app.reader().booking(id).is_none() && self.app.cancel_checkout(checkout).await {
             let removed = self.app.transact(|transaction| {
-                transaction.remove::<Checkout>(id.0);
+                transaction.remove::<Checkout>(id);
                 Ok::<_, Error>(())
             });
             removed.await?;

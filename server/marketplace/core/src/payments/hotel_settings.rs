@@ -30,6 +30,7 @@ pub struct Settings {
 }
 
 impl Row for Settings {
+    type Id = HotelId;
     const TABLE: Table = Table::PaymentSettings;
 }
 
@@ -51,7 +52,7 @@ impl Settings {
 
 impl App {
     pub fn payment_settings(&self, hotel: &Hotel) -> Result<Settings, Error> {
-        Ok(Settings::of(hotel, self.row(hotel.id.0)?))
+        Ok(Settings::of(hotel, self.row(hotel.id)?))
     }
 
     /// The hotel's `balance_days`, if the stay has a balance.
@@ -86,12 +87,12 @@ impl OnBehalfOf<'_> {
         let changed = self.app.transact(|transaction| {
             transaction.by_caller(self.principal)?;
             let hotel = self.own_hotel(hotel)?;
-            let before = Settings::of(&hotel, transaction.get(hotel.id.0)?);
+            let before = Settings::of(&hotel, transaction.get(hotel.id)?);
             check_version(version, before.version)?;
             let version = before.version + 1;
             let promptpay = promptpay.clone();
             let after = Settings { version, partner: hotel.partner, promptpay, balance_days };
-            transaction.put(hotel.id.0, &after);
+            transaction.put(hotel.id, &after);
             let note = Note::new(Topic::Payment, &hotel.id, "configured").of(hotel.partner);
             let note = note.changed(&before.audit_text(), &after.audit_text());
             transaction.note(Note { hotel: Some(hotel.id), ..note });

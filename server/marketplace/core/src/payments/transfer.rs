@@ -52,6 +52,7 @@ pub struct Payment {
 }
 
 impl Row for Transfer {
+    type Id = u128;
     const TABLE: Table = Table::Transfers;
 
     fn expires_ms(&self) -> Option<LogTimeMs> {
@@ -72,6 +73,7 @@ pub(crate) struct CodeCount {
 }
 
 impl Row for CodeCount {
+    type Id = u128;
     const TABLE: Table = Table::TransfersAsked;
 
     fn expires_ms(&self) -> Option<LogTimeMs> {

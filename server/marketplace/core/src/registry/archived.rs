@@ -9,13 +9,14 @@ use std::sync::Arc;
 use holdfast_api_types::error::Error;
 use holdfast_engine::registry::Record;
 
-use super::{Row, ids_of};
+use super::{Row, RowId, ids_of};
 use crate::App;
 
 impl App {
     /// The ids of a small range, in memory or archived, in order.
     pub fn ids_within<R: Row>(&self, range: &RangeInclusive<u128>) -> Result<Vec<u128>, Error> {
-        let ids = ids_of::<R>(self.reader(), range.start().checked_sub(1));
+        let after = range.start().checked_sub(1).map(R::Id::from_bits);
+        let ids = ids_of::<R>(self.reader(), after).map(RowId::to_bits);
         let mut ids = Vec::from_iter(ids.take_while(|id| range.contains(id)));
         ids.extend(self.old_records(R::TABLE as u8, range)?.into_keys());
         ids.sort_unstable();
@@ -25,12 +26,13 @@ impl App {
 
     pub(super) fn or_archived<R: Row>(
         &self,
-        id: u128,
+        id: R::Id,
         in_memory: Option<Arc<Record>>,
     ) -> Result<Option<Arc<Record>>, Error> {
         if in_memory.is_some() || !R::IS_ARCHIVED {
             return Ok(in_memory);
         }
+        let id = id.to_bits();
         Ok(self.old_records(R::TABLE as u8, &(id..=id))?.remove(&id))
     }
 

@@ -24,6 +24,7 @@ struct Stored {
 }
 
 impl Row for Stored {
+    type Id = u128;
     const TABLE: Table = Table::FxRates;
 
     fn expires_ms(&self) -> Option<LogTimeMs> {

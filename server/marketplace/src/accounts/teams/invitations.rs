@@ -54,6 +54,7 @@ pub struct Acceptance<'a> {
 }
 
 impl Row for Invitation {
+    type Id = InvitationId;
     const TABLE: Table = Table::Invitations;
 
     fn expires_ms(&self) -> Option<LogTimeMs> {
@@ -63,7 +64,7 @@ impl Row for Invitation {
 
 impl Invitation {
     pub(crate) fn end(&self, transaction: &mut Transaction<'_>, action: &str) {
-        transaction.remove::<Self>(self.id.0);
+        transaction.remove::<Self>(self.id);
         transaction.remove::<Assignment>(self.id.0);
         transaction.note(Note::new(Topic::Invitation, &self.id, action).of(self.partner));
     }
@@ -87,7 +88,7 @@ impl Identity {
         let stored: Done<(InvitationId, LogTimeMs)> = applied.await?.answer()?;
         let (InvitationId(id), expires_ms) = stored.made;
         let done = stored.with(InvitationView::of(InvitationId(id), expires_ms, draft.clone()));
-        if let Some(open) = self.app.row::<Invitation>(id)? {
+        if let Some(open) = self.app.row::<Invitation>(InvitationId(id))? {
             let again = Counted::Invitations(partner, open.address);
             if done.replayed && self.app.transact(|it| self.count(it, again)).await.is_err() {
                 return Ok(done);
@@ -113,7 +114,7 @@ impl Identity {
         let spellings = self.app.sealer().guest_digests(&invitee.email);
         let mut team = Team::get(transaction, partner)?;
         for id in std::mem::take(&mut team.invitations) {
-            match transaction.get::<Invitation>(id.0)? {
+            match transaction.get::<Invitation>(id)? {
                 Some(open) if spellings.contains(&open.address) => {
                     open.end(transaction, "replaced");
                 }
@@ -135,9 +136,9 @@ impl Identity {
             salt: random::bits(),
         };
         team.invitations.push(id);
-        transaction.put(partner.0, &team);
+        transaction.put(partner, &team);
         self.assign(transaction, caller, id.0, draft.assignment.as_ref())?;
-        transaction.put(id.0, &invitation);
+        transaction.put(id, &invitation);
         let after = Some(Affiliation::Member(partner, invitee.rank).name().to_owned());
         transaction.note(Note { after, ..Note::new(Topic::Invitation, &id, "sent").of(partner) });
         transaction.answer(&(id, expires_ms));
@@ -154,7 +155,7 @@ impl Identity {
         let addresses = self.addresses_of(user);
         let mut found = Vec::new();
         for id in Team::get(transaction, partner)?.invitations {
-            let open = transaction.get::<Invitation>(id.0)?;
+            let open = transaction.get::<Invitation>(id)?;
             found.extend(
                 open.filter(|it| it.by == Some(user.id) || addresses.contains(&it.address)),
             );
@@ -165,7 +166,7 @@ impl Identity {
     pub async fn withdraw(&self, caller: &Principal, id: InvitationId) -> Result<Done<()>, Error> {
         let withdrawn = self.app.transact(|transaction| {
             let own =
-                transaction.get::<Invitation>(id.0)?.filter(|it| Some(it.partner) == caller.org);
+                transaction.get::<Invitation>(id)?.filter(|it| Some(it.partner) == caller.org);
             transaction.by_caller(caller)?;
             own.ok_or(Thing::Invitation)?.end(transaction, "withdrawn");
             Ok(())
@@ -178,14 +179,14 @@ impl Identity {
     pub async fn accept(&self, token: &str, how: Acceptance<'_>) -> Result<Done<SignedIn>, Error> {
         let secret = Purpose::Invitation.read(token).ok_or(Thing::Invitation)?;
         self.app.catch_up().await?;
-        let open = self.app.row::<Invitation>(secret.id)?;
+        let open = self.app.row::<Invitation>(InvitationId(secret.id))?;
         let open = open.filter(|it| secret.is_genuine(self.app.sealer(), it.salt));
         let open = open.ok_or(Thing::Invitation)?;
         let Invitee { email, language, rank } = open.invitee.open(self.app.sealer(), secret.id)?;
         let Acceptance { caller, password, name, from } = how;
         let enter = |transaction: &mut Transaction<'_>, mut user: User| {
-            transaction.get::<Invitation>(secret.id)?.ok_or(Thing::Invitation)?;
-            let sender = open.by.map(|id| transaction.get::<User>(id.0)).transpose()?;
+            transaction.get::<Invitation>(InvitationId(secret.id))?.ok_or(Thing::Invitation)?;
+            let sender = open.by.map(|id| transaction.get::<User>(id)).transpose()?;
             let sender = sender.map(|erased| erased.ok_or(Thing::Invitation)).transpose()?;
             let owner = Affiliation::Member(open.partner, Rank::Owner);
             if sender.is_some_and(|sender| sender.affiliation != owner || sender.is_locked) {

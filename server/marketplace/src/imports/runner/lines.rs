@@ -16,6 +16,7 @@ use holdfast_api_types::ari::format::{
 use holdfast_api_types::import::Understood;
 use holdfast_engine::Feature;
 use holdfast_engine::Night;
+use holdfast_engine::ids::ImportId;
 use tokio::task::yield_now;
 
 use self::text::Text;
@@ -54,7 +55,7 @@ impl<'a> Lines<'a> {
     pub fn of(imports: &'a Imports, job: &Job) -> Result<Self, crate::Error> {
         let app = &imports.app;
         let to_skip = job.progress.counts.0.lines + job.progress.unsettled.len() as u64;
-        let recorded = app.row::<Findings>(job.file.id)?;
+        let recorded = app.row::<Findings>(ImportId(job.file.id))?;
         let is_recorded = recorded.is_some();
         let findings = match recorded {
             Some(findings) => findings,
@@ -142,12 +143,12 @@ impl<'a> Lines<'a> {
         let chosen = if is_imported { findings.to_remember(&self.choices) } else { Vec::new() };
         let recorded = app.transact(|transaction| {
             let is_claimed =
-                transaction.get::<Job>(job.file.id)?.is_some_and(|it| it.end.is_none());
+                transaction.get::<Job>(ImportId(job.file.id))?.is_some_and(|it| it.end.is_none());
             // The next run reads what the other one has found.
-            if !is_claimed || transaction.get::<Findings>(job.file.id)?.is_some() {
+            if !is_claimed || transaction.get::<Findings>(ImportId(job.file.id))?.is_some() {
                 return Err(crate::Error::VersionMismatch);
             }
-            transaction.put(job.file.id, findings);
+            transaction.put(ImportId(job.file.id), findings);
             columns::remember(transaction, job.hotel, job.partner, &chosen)
         });
         Box::pin(recorded).await?;

@@ -47,7 +47,7 @@ pub struct Run<'a> {
 
 impl<'a> Run<'a> {
     /// Takes a job over. A dry run or a trial starts again, because its copy of the hotel is gone.
-    pub async fn claim(imports: &'a Imports, ImportId(id): ImportId) -> Result<Self, Error> {
+    pub async fn claim(imports: &'a Imports, id: ImportId) -> Result<Self, Error> {
         let claimed = imports.app.transact(|transaction| {
             let job = transaction.get::<Job>(id)?.filter(|job| job.end.is_none());
             let mut job = job.ok_or(Error::VersionMismatch)?;
@@ -55,12 +55,14 @@ impl<'a> Run<'a> {
             let trial = Trial::of(&job, &imports.app)?;
             if job.dry_run || job.step == 0 || trial.is_some() {
                 job.progress = Progress::default();
-                remove_staged(transaction, &imports.app, id);
+                remove_staged(transaction, &imports.app, id.0);
                 transaction.put(id, &Outcomes::default());
             } else {
                 results.outcomes = transaction.get::<Outcomes>(id)?.unwrap_or_default().0;
                 for number in 0..PAGES {
-                    let Some(page) = transaction.get::<Page>(Page::id(id, number))? else { break };
+                    let Some(page) = transaction.get::<Page>(Page::id(id.0, number))? else {
+                        break;
+                    };
                     results.errors.extend(page.errors.0);
                 }
             }
@@ -176,7 +178,7 @@ impl<'a> Run<'a> {
             }
             if !lines.is_empty() {
                 let allot = self.allot(lines.clone());
-                let outcomes = Outcomes::key(job.file.id);
+                let outcomes = Outcomes::key(ImportId(job.file.id));
                 transaction.along(Along::Allot { allot, outcomes });
             }
             self.put_job(transaction)
@@ -191,12 +193,12 @@ impl<'a> Run<'a> {
     /// The last write of a transaction: whoever sees the job also sees its errors.
     fn put_job(&self, transaction: &mut Transaction<'_>) -> Result<(), Error> {
         let job = &self.job;
-        let stored = transaction.get::<Job>(job.file.id)?;
+        let stored = transaction.get::<Job>(ImportId(job.file.id))?;
         if stored.is_none_or(|stored| stored.step + 1 != job.step) {
             return Err(Error::VersionMismatch);
         }
         transaction.by(job.principal, UserId(job.origin.map_or(0, |origin| origin.actor)));
-        transaction.put(job.file.id, job);
+        transaction.put(ImportId(job.file.id), job);
         Ok(())
     }
 
@@ -228,7 +230,7 @@ impl<'a> Run<'a> {
         let ended = app.transact(|transaction| {
             transaction.put(Page::id(id, 0), &first);
             (1..PAGES).for_each(|number| transaction.remove::<Page>(Page::id(id, number)));
-            transaction.remove::<Outcomes>(id);
+            transaction.remove::<Outcomes>(ImportId(id));
             remove_staged(transaction, app, id);
             Queue::change(transaction, app, |queue| {
                 queue.jobs.retain(|(_, file)| file.id != id);

@@ -3,6 +3,7 @@
 //! **Invariant:** the floor is written with or after the progress of all webhooks as of that floor,
 //! and only while this runner's claim stands.
 
+use holdfast_api_types::webhook::WebhookId;
 use holdfast_replication::feed::Position;
 use tokio::time::sleep;
 
@@ -61,13 +62,13 @@ impl Store {
     ) -> Result<(), Error> {
         check_claim(transaction, self.floor)?;
         for Changed { id, progress, attempts } in changed {
-            if transaction.get::<Endpoint>(*id)?.is_some() {
-                transaction.put(*id, progress);
+            if transaction.get::<Endpoint>(WebhookId(*id))?.is_some() {
+                transaction.put(WebhookId(*id), progress);
                 log::append(transaction, *id, attempts)?;
             }
         }
         if is_last {
-            transaction.put(Floor::ID, &self.floor);
+            transaction.put((), &self.floor);
         }
         Ok(())
     }
@@ -85,7 +86,7 @@ pub fn needed_after(app: &App, floor: Floor, slowest: Option<Position>) -> Posit
 pub async fn retire(app: &App, floor: Floor) -> Result<(), Error> {
     if READER.unregister(app.node().change_feed()).await {
         let removed = app.transact(|transaction| {
-            check_claim(transaction, floor).map(|()| transaction.remove::<Floor>(Floor::ID))
+            check_claim(transaction, floor).map(|()| transaction.remove::<Floor>(()))
         });
         removed.await?;
     }
@@ -93,6 +94,6 @@ pub async fn retire(app: &App, floor: Floor) -> Result<(), Error> {
 }
 
 fn check_claim(transaction: &mut Transaction<'_>, ours: Floor) -> Result<(), Error> {
-    let stored = transaction.get::<Floor>(Floor::ID)?;
+    let stored = transaction.get::<Floor>(())?;
     stored.filter(|it| it.runner == ours.runner).map(drop).ok_or(Error::Replaced)
 }

@@ -2,7 +2,7 @@
 //!
 //! **Invariant:** no attempt begins once this node knows that the webhook was changed or removed.
 
-use holdfast_api_types::webhook::Url;
+use holdfast_api_types::webhook::{Url, WebhookId};
 use holdfast_engine::registry::Version;
 
 use crate::clock;
@@ -49,7 +49,8 @@ impl<'a> Caller<'a> {
         for message in messages {
             let at_ms = app.now_ms();
             let began = clock::timer();
-            let version = app.reader().registry().version(Endpoint::key(self.endpoint.id));
+            let version =
+                app.reader().registry().version(Endpoint::key(WebhookId(self.endpoint.id)));
             if began >= end || version != self.version {
                 break;
             }

@@ -37,9 +37,9 @@ impl Purchase<'_> {
         // Without the request's key, under which the booking or its refusal will be stored.
         let recorded = app.transact(|transaction| {
             transaction.by_caller(self.by.principal)?;
-            if transaction.get::<Checkout>(intent)?.is_none() {
+            if transaction.get::<Checkout>(BookingId(intent))?.is_none() {
                 transaction.check_capacity::<Checkout>()?;
-                transaction.put(intent, &checkout);
+                transaction.put(BookingId(intent), &checkout);
                 transaction.along(Along::Pay(Pay::Await(wait.clone()).into()));
             }
             Ok::<_, Error>(())

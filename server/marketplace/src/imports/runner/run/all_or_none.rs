@@ -14,7 +14,7 @@ use holdfast_api_types::limits::{
 use holdfast_engine::Outcome;
 use holdfast_engine::ari::{Change, Line, LineOutcome, Rules};
 use holdfast_engine::command::{AllotStaged, Along, LineCounts};
-use holdfast_engine::ids::HotelIx;
+use holdfast_engine::ids::{HotelIx, ImportId};
 use tokio::sync::Mutex;
 
 use super::{Run, check_not_suspended};
@@ -31,10 +31,12 @@ struct Staged(Vec<Line>);
 struct Written(Option<LineCounts>);
 
 impl Row for Staged {
+    type Id = u128;
     const TABLE: Table = Table::ImportLines;
 }
 
 impl Row for Written {
+    type Id = ImportId;
     const TABLE: Table = Table::ImportsWritten;
 }
 
@@ -80,9 +82,9 @@ impl Trial {
 
 /// Removes all that a job has staged.
 pub fn remove_staged(transaction: &mut Transaction<'_>, app: &App, job: u128) {
-    if app.has_row::<Written>(job) {
+    if app.has_row::<Written>(ImportId(job)) {
         remove_lines(transaction, app, job);
-        transaction.remove::<Written>(job);
+        transaction.remove::<Written>(ImportId(job));
     }
 }
 
@@ -148,7 +150,7 @@ impl Run<'_> {
         let _turn = turn.lock().await;
         let stored = app.transact(|transaction| {
             if !staged.0.is_empty() {
-                transaction.put(id, &Written(None));
+                transaction.put(ImportId(id), &Written(None));
                 transaction.put(Page::id(id, step), &staged);
             }
             self.put_job(transaction)
@@ -175,7 +177,7 @@ impl Run<'_> {
             partner: self.job.partner,
             hotel,
             parts: (0..trial.steps_staged).map(|step| Staged::key(Page::id(id, step))).collect(),
-            counts: Written::key(id),
+            counts: Written::key(ImportId(id)),
         };
         let app = &self.imports.app;
         self.job.step += 1;
@@ -196,7 +198,11 @@ impl Run<'_> {
     }
 
     fn written(&self) -> Result<Option<LineCounts>, Error> {
-        Ok(self.imports.app.row::<Written>(self.job.file.id)?.and_then(|written| written.0))
+        Ok(self
+            .imports
+            .app
+            .row::<Written>(ImportId(self.job.file.id))?
+            .and_then(|written| written.0))
     }
 
     /// Turns the counts of a trial into those of what was written, and returns the job's failure.

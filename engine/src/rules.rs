@@ -122,6 +122,12 @@ impl Rules {
         self.0 >= feature.since().0
     }
 
+    /// Whether these are the trial rules, under which files are written in their trial formats.
+    #[must_use]
+    pub fn is_next_format(self) -> bool {
+        trial::is_next_format() && self == Self::NEXT
+    }
+
     /// The factor for an organisation's shares of the keys and the holds in memory.
     #[must_use]
     pub const fn organisation_share_factor(self) -> usize {
@@ -131,6 +137,6 @@ impl Rules {
     /// Times a hold may be extended.
     #[must_use]
     pub fn hold_extensions_max(self) -> u8 {
-        HOLD_EXTENSIONS_MAX + u8::from(trial::is_next_format() && self == Self::NEXT)
+        HOLD_EXTENSIONS_MAX + u8::from(self.is_next_format())
     }
 }

@@ -19,11 +19,11 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
 
-use holdfast_engine::Able;
 use holdfast_engine::archive::Archived;
 use holdfast_engine::cold::Generations;
 use holdfast_engine::digest::Digest;
 use holdfast_engine::state::Capture;
+use holdfast_engine::{Able, Rules};
 use holdfast_snapshot::feed::Position;
 use holdfast_snapshot::limits::SNAPSHOTS_KEPT;
 use holdfast_snapshot::{ArchiveSegment, LoadError, Loaded, Meta, Shelf, Summary, WriteError};
@@ -92,6 +92,8 @@ pub(crate) struct Marked {
     pub archived: Archived,
     /// The files of cold records that it needs.
     pub generations: Generations,
+    /// The rules in force, which choose the format of the file.
+    pub rules: Rules,
 }
 
 /// The snapshots of one group.
@@ -228,7 +230,8 @@ impl Snapshots {
         segment_bytes: usize,
     ) -> Result<SnapshotTaken, SnapshotError> {
         let begun = self.time.elapsed();
-        let Marked { capture, last, roster, at_ms, feed_from, archived, generations } = marked;
+        let Marked { capture, last, roster, at_ms, feed_from, archived, generations, rules } =
+            marked;
         // Bookings that were leaving memory at the capture are then written, and can be read.
         archive.settle().map_err(WriteError::Io)?;
         let mut segments = self.cut_segments(archive, last.index, segment_bytes)?;
@@ -240,7 +243,7 @@ impl Snapshots {
         }
         let (cluster, group) = (self.cluster, self.group);
         let meta = Head { cluster, group, last, roster: &roster, at_ms }.encode();
-        let meta = Meta { segments, ..meta };
+        let meta = Meta { segments, is_next_format: rules.is_next_format(), ..meta };
         let (kept, summary) = self.shelf.put(&meta, capture, |file| {
             let mut found = ArchiveSegment::total(&meta.segments);
             archive.in_order(in_segments, last.index, |kept| {

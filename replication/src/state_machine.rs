@@ -13,7 +13,7 @@ use futures_util::{Stream, StreamExt};
 use holdfast_engine::archive::Archived;
 use holdfast_engine::digest::Digest;
 use holdfast_engine::event::Position;
-use holdfast_engine::{Code, Event, Outcome, Verb, Writer};
+use holdfast_engine::{Code, Event, Outcome, Reader, Rules, Verb, Writer};
 use openraft::storage::{EntryResponder, RaftStateMachine};
 use openraft::{OptionalSend, RaftSnapshotBuilder};
 
@@ -46,6 +46,7 @@ pub(crate) type Raft = openraft::Raft<TypeConfig, StateMachine>;
 
 pub(crate) struct StateMachine {
     writer: Writer,
+    reader: Option<Reader>,
     applied: Arc<AppliedLog>,
     follower: Option<Follower>,
     observer: Option<Arc<dyn Observer>>,
@@ -66,6 +67,7 @@ impl StateMachine {
         applied.set_live_holds(writer.live_holds());
         Self {
             writer,
+            reader: None,
             applied,
             follower,
             observer: None,
@@ -85,6 +87,13 @@ impl StateMachine {
     #[must_use]
     pub fn after(mut self, last: LogId, roster: Roster) -> Self {
         (self.last, self.roster) = (Some(last), roster);
+        self
+    }
+
+    /// Sets the reader of this state, whose rules choose the format of snapshots.
+    #[must_use]
+    pub fn with_reader(mut self, reader: Reader) -> Self {
+        self.reader = Some(reader);
         self
     }
 
@@ -233,6 +242,7 @@ impl StateMachine {
             feed_from,
             archived: self.writer.archived(),
             generations: self.writer.generations(),
+            rules: self.reader.as_ref().map_or(Rules::BASE, |state| state.rules()),
         })
     }
 

@@ -74,7 +74,7 @@ fn entry(value: &[u8]) -> Result<Message, Damage> {
     let (key, mut value) = (keys::entry(GROUP, 0), value.to_vec());
     record::seal(&key, &mut value);
     again(record::get_entry(&key, 0, &value), |entry| {
-        record::put_shared_entry(&key, entry, &mut value);
+        record::put_entry(&key, entry, &mut value);
         value.into()
     })
 }

@@ -28,7 +28,8 @@ impl Shelf {
         head: impl FnOnce(&Meta) -> Meta,
     ) -> Result<(Kept, Summary), CopyError> {
         let mut reader = read::open(self.files(), from)?;
-        let meta = Meta { segments: reader.meta().segments.clone(), ..head(reader.meta()) };
+        let Meta { segments, is_next_format, .. } = reader.meta().clone();
+        let meta = Meta { segments, is_next_format, ..head(reader.meta()) };
         let (index, found) = (meta.index, reader.meta().index);
         if index != found {
             return Err(WriteError::AnotherIndex { index, found }.into());

@@ -7,7 +7,7 @@ pub use holdfast_engine::codec::{Cut, Fields};
 /// detected.
 pub const MAGIC: [u8; 8] = *b"HFSNAP\r\n";
 /// The newest released format. Version 2 lists segments of the archive.
-const VERSION: u16 = 2;
+pub const VERSION: u16 = 2;
 /// As a later build would have it, for the test of an upgrade: the head has one more field.
 pub const VERSION_NEXT: u16 = 3;
 /// The oldest format that this build reads.
@@ -23,7 +23,7 @@ pub const END_BYTES: usize = 8 + 8 + 8 + 16;
 /// Bytes of a checksum.
 pub const SUM_BYTES: usize = 8;
 
-/// The newest format that this build reads and writes.
+/// The newest format that this build reads.
 #[must_use]
 pub fn newest_version() -> u16 {
     if holdfast_engine::trial::is_next_format() { VERSION_NEXT } else { VERSION }

@@ -1,9 +1,7 @@
 //! The head of a snapshot file: whose state it is, and as of which entry.
 
-use holdfast_engine::trial;
-
 use crate::ArchiveSegment;
-use crate::format::{Cut, Fields, VERSION_NEXT, VERSION_OLDEST, newest_version};
+use crate::format::{Cut, Fields, VERSION, VERSION_NEXT, VERSION_OLDEST};
 
 /// What the trial format adds to the head.
 const NEXT_FIELD: u64 = u64::MAX;
@@ -25,13 +23,20 @@ pub struct Meta {
     pub log_time_ms: u64,
     /// The segments with the oldest archived bookings, in order, and then the files of cold records.
     pub segments: Vec<ArchiveSegment>,
+    /// Whether the log had put the trial format in force at that entry.
+    pub is_next_format: bool,
 }
 
 impl Meta {
     /// The oldest format that can hold this head, so that older builds read what they can.
     pub(crate) fn version(&self) -> u16 {
-        let is_plain = self.segments.is_empty() && !trial::is_next_format();
-        if is_plain { VERSION_OLDEST } else { newest_version() }
+        if self.is_next_format {
+            VERSION_NEXT
+        } else if self.segments.is_empty() {
+            VERSION_OLDEST
+        } else {
+            VERSION
+        }
     }
 
     pub(crate) fn encode(&self) -> Vec<u8> {
@@ -73,7 +78,17 @@ impl Meta {
         if !fields.0.is_empty() {
             return Err(Cut);
         }
-        Ok(Self { cluster, group, index, log_id, membership, log_time_ms, segments })
+        let is_next_format = version == VERSION_NEXT;
+        Ok(Self {
+            cluster,
+            group,
+            index,
+            log_id,
+            membership,
+            log_time_ms,
+            segments,
+            is_next_format,
+        })
     }
 }
 

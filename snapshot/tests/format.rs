@@ -32,7 +32,7 @@ fn state() -> (StateWriter, Meta) {
         log_id: vec![1, 2, 3],
         membership: vec![4; 9],
         log_time_ms: world.now.0,
-        segments: Vec::new(),
+        ..Meta::default()
     };
     (world.writer, meta)
 }

@@ -148,13 +148,21 @@ class Staging(unittest.TestCase):
         self.assertEqual(set(self.moves()), {"voter-2"})
         self.assertEqual(set(self.cluster.running_images()), {image("first")})
 
-    def test_a_build_with_newer_files_cannot_go_back_and_keeps_all_its_voters(self):
+    def test_a_build_with_newer_files_goes_back_before_the_switch(self):
         self.deploy("first")
+        with self.guests_booking():
+            self.assertNotIn("THE ROLLBACK HAS FAILED", self.deploy("newer-pageless", exit_code=1))
+        self.assert_runs("first")
+
+    def test_a_build_that_was_switched_by_hand_cannot_go_back_and_keeps_all_its_voters(self):
+        self.deploy("first")
+        switch = ("admin", "version", "switch")
+        self.cluster.watch = lambda event: event.startswith("probe") and self.cluster.holdfast(*switch)
         with self.guests_booking():
             self.assertIn("THE ROLLBACK HAS FAILED", self.deploy("newer-pageless", exit_code=1))
             self.assertIn("later build", (self.account.folder / "voter-3.log").read_text())
             self.assert_runs("newer-pageless")
-            self.assertEqual(len(self.cluster.held_versions()), 3)
+            self.assertEqual(self.cluster.held_versions(), [])
             self.deploy("newer")
         self.assert_runs("newer")
 

@@ -41,7 +41,7 @@ pub(crate) fn cut(
             break;
         }
         for entry in &entries {
-            record::put_shared_entry(
+            record::put_entry(
                 &keys::entry(store.group().id, entry.log_id.index),
                 entry,
                 &mut value,

@@ -8,9 +8,10 @@ use std::collections::VecDeque;
 use std::fmt::Debug;
 use std::io;
 use std::ops::{Bound, Range, RangeBounds};
-use std::sync::Arc;
+use std::sync::{Arc, OnceLock};
 
 use futures_util::{Stream, stream};
+use holdfast_engine::{Reader, Rules};
 use openraft::storage::{IOFlushed, RaftLogStorage};
 use openraft::{LogState, OptionalSend, RaftLogReader};
 use parking_lot::RwLock;
@@ -29,11 +30,23 @@ pub(crate) struct Group {
     pub id: GroupId,
     tail: RwLock<Tail>,
     vote: RwLock<Option<Vote>>,
+    /// Set once the state is loaded.
+    state: OnceLock<Reader>,
 }
 
 impl Group {
     pub fn new(id: GroupId, tail: Tail, vote: Option<Vote>) -> Self {
-        Self { id, tail: RwLock::new(tail), vote: RwLock::new(vote) }
+        Self { id, tail: RwLock::new(tail), vote: RwLock::new(vote), state: OnceLock::new() }
+    }
+
+    /// From now on, values are written in the format that this state has put in force.
+    pub fn follow_versions_of(&self, state: &Reader) {
+        self.state.get_or_init(|| state.clone());
+    }
+
+    /// The rules that choose the format. They may lag, because an earlier format stays readable.
+    pub fn rules(&self) -> Rules {
+        self.state.get().map_or(Rules::BASE, |state| state.rules())
     }
 
     pub fn mark_written(&self, index: u64) {

@@ -15,16 +15,15 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use bytes::Bytes;
-use holdfast_engine::trial;
+use holdfast_engine::{Rules, trial};
 use xxhash_rust::xxh3::Xxh3;
 
 use crate::member::{ANY_DISK, Member};
 use crate::payload::Payload;
 use crate::raft_types::{Entry, EntryPayload, Leader, LogId, Membership, Vote};
 
-/// The version of entries in frames and backups. It does not depend on the version on a node's own
-/// disk, so nodes of two builds can form one cluster.
-const SHARED_VERSION: u8 = 1;
+/// The version that every build reads. Only [`convert`] writes another one.
+const BASE: u8 = 1;
 /// A later format, to test upgrades: the body is preceded by one byte.
 const NEXT: u8 = 2;
 const HEAD_BYTES: usize = 1 + 8;
@@ -34,9 +33,9 @@ const NORMAL: u8 = 1;
 const MEMBERSHIP_WITHOUT_DISKS: u8 = 2;
 const MEMBERSHIP: u8 = 3;
 
-/// The version that this build writes to its own disk, and the newest that it reads.
-fn own_version() -> u8 {
-    if trial::is_next_format() { NEXT } else { 1 }
+/// The newest version that this build reads.
+fn newest_version() -> u8 {
+    if trial::is_next_format() { NEXT } else { BASE }
 }
 
 /// What is wrong with a stored value.
@@ -44,24 +43,15 @@ fn own_version() -> u8 {
 pub enum Damage {
     #[error("its checksum does not match")]
     Checksum,
-    #[error("format version {0} is not readable by this build, which reads up to {newest}", newest = own_version())]
+    #[error("format version {0} is not readable by this build, which reads up to {newest}", newest = newest_version())]
     Version(u8),
     #[error("it is cut short or malformed")]
     Malformed,
 }
 
-/// Encodes `entry` under `key` for this node's own disk. Replaces the content of `out`.
+/// Encodes `entry` under `key`. Replaces the content of `out`.
 pub(crate) fn put_entry(key: &[u8], entry: &Entry, out: &mut Vec<u8>) {
-    put_entry_as(own_version(), key, entry, out);
-}
-
-/// Like [`put_entry`], but in the version for other nodes and backups.
-pub(crate) fn put_shared_entry(key: &[u8], entry: &Entry, out: &mut Vec<u8>) {
-    put_entry_as(SHARED_VERSION, key, entry, out);
-}
-
-fn put_entry_as(version: u8, key: &[u8], entry: &Entry, out: &mut Vec<u8>) {
-    begin_as(version, out);
+    begin(out);
     put_leader(&entry.log_id.leader_id, out);
     match &entry.payload {
         EntryPayload::Blank => out.push(BLANK),
@@ -124,15 +114,19 @@ pub(crate) fn get_log_id(key: &[u8], value: &[u8]) -> Result<LogId, Damage> {
 
 /// Starts a value in `out`, replacing its content. Append the body, then call [`seal`].
 pub(crate) fn begin(out: &mut Vec<u8>) {
-    begin_as(own_version(), out);
+    out.clear();
+    out.push(BASE);
+    out.extend_from_slice(&[0; 8]);
 }
 
-fn begin_as(version: u8, out: &mut Vec<u8>) {
-    out.clear();
-    out.push(version);
-    out.extend_from_slice(&[0; 8]);
-    if version == NEXT {
-        out.push(u8::MAX);
+/// Converts a sealed value to the version that the log's files have under `rules`.
+pub(crate) fn convert(rules: Rules, key: &[u8], value: &mut Vec<u8>) {
+    if rules.is_next_format()
+        && let Some(version) = value.first_mut()
+    {
+        *version = NEXT;
+        value.insert(HEAD_BYTES, u8::MAX);
+        seal(key, value);
     }
 }
 
@@ -151,7 +145,7 @@ pub(crate) fn open<'a>(key: &[u8], value: &'a [u8]) -> Result<&'a [u8], Damage> 
     let (&version, sum) = head.split_first().ok_or(Damage::Malformed)?;
     // The version is checked first, because it determines where the checksum is.
     let body_at = match version {
-        1 => 0,
+        BASE => 0,
         NEXT if trial::is_next_format() => 1,
         later => return Err(Damage::Version(later)),
     };

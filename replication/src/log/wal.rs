@@ -176,7 +176,7 @@ impl Writer {
                 for entry in &entries {
                     let key = keys::entry(group.id, entry.log_id.index);
                     record::put_entry(&key, entry, &mut self.value);
-                    round.batch.put(key, &self.value);
+                    self.put_value(&group, &key, round);
                     round.bytes += weight(entry);
                 }
                 round.entries += entries.len();
@@ -186,20 +186,20 @@ impl Writer {
             Request::Vote { group, vote, done } => {
                 let key = keys::vote(group.id);
                 record::put_vote(&key, &vote, &mut self.value);
-                round.batch.put(key, &self.value);
+                self.put_value(&group, &key, round);
                 round.needs_sync = true;
                 round.after.push(After::Voted { group, vote, done });
             }
             Request::Committed { group, upto } => {
                 let key = keys::committed(group.id);
                 record::put_log_id(&key, &upto, &mut self.value);
-                round.batch.put(key, &self.value);
+                self.put_value(&group, &key, round);
             }
             Request::Truncate { group, after, done } => self.truncate(&group, after, done, round),
             Request::Purge { group, upto, done } => {
                 let key = keys::purged(group.id);
                 record::put_log_id(&key, &upto, &mut self.value);
-                round.batch.put(key, &self.value);
+                self.put_value(&group, &key, round);
                 let from = keys::entry(group.id, 0);
                 let to = keys::entry(group.id, upto.index.saturating_add(1));
                 round.batch.delete_range(from, to);
@@ -208,6 +208,12 @@ impl Writer {
             }
             Request::Stop => round.stop = true,
         }
+    }
+
+    /// Adds the encoded value to the batch, in the format that its group has in force.
+    fn put_value(&mut self, group: &Group, key: &[u8], round: &mut Round) {
+        record::convert(group.rules(), key, &mut self.value);
+        round.batch.put(key, &self.value);
     }
 
     /// Writes earlier requests first: their callbacks would raise the guard again after it

@@ -99,6 +99,8 @@ impl Recovery {
             carried: begin.feed.take(),
         });
         let (machine, reader) = machine(begin, applied, self.follower, self.able);
+        store.group().follow_versions_of(&reader);
+        let machine = machine.with_reader(reader.clone());
         let archive = Archive::open(&dir, group, reader.clone(), self.on_disk_failure.clone())?;
         let archive = Arc::new(archive);
         let last = store.group().last().map(|last| last.index);

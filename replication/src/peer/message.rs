@@ -86,7 +86,7 @@ fn put_append(request: &AppendEntriesRequest<TypeConfig>, group: GroupId, out: &
     out.put_u32_le(u32::try_from(request.entries.len()).unwrap_or(u32::MAX));
     let mut value = Vec::new();
     for entry in &request.entries {
-        record::put_shared_entry(&keys::entry(group, entry.log_id.index), entry, &mut value);
+        record::put_entry(&keys::entry(group, entry.log_id.index), entry, &mut value);
         out.put_u64_le(entry.log_id.index);
         out.put_u32_le(u32::try_from(value.len()).unwrap_or(u32::MAX));
         out.put_slice(&value);

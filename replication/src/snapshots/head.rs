@@ -42,7 +42,7 @@ impl Head<'_> {
             log_id,
             membership: put_roster(self.roster),
             log_time_ms: self.at_ms,
-            segments: Vec::new(),
+            ..Meta::default()
         }
     }
 }

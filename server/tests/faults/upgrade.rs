@@ -3,7 +3,7 @@
 //!
 //! The next build is this binary with `HOLDFAST_TEST_FORMAT=next`. It has the next file format,
 //! newer time zone rules, the next command encoding, and newer rules of apply. The older build must
-//! refuse its files.
+//! open its files until the switch, and refuse them afterwards.
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
@@ -95,10 +95,11 @@ async fn restart(trial: &mut Trial, node: u64) {
     trial.nodes.all_ready().await;
 }
 
-/// Restarts a node as the next build.
+/// Restarts a node as the next build, which holds the versions.
 async fn upgrade(trial: &mut Trial, node: u64) {
     let next_format = ("HOLDFAST_TEST_FORMAT".to_owned(), "next".to_owned());
-    trial.nodes.environment.insert(node, vec![next_format]);
+    let hold = ("HOLDFAST_CLUSTER_HOLD_VERSIONS".to_owned(), "true".to_owned());
+    trial.nodes.environment.insert(node, vec![next_format, hold]);
     restart(trial, node).await;
 }
 
@@ -205,55 +206,58 @@ async fn a_cluster_is_upgraded_to_another_file_format_while_guests_book() {
     upgrade(&mut trial, first).await;
     trial.writes_continue("one of three is upgraded").await;
     keeps_versions(&trial, OLD).await;
-    // First only the node's log has the next version, later its snapshots too.
-    old_build_leaves_new_files_alone(&mut trial, first).await;
     mixed(&mut trial, first, second).await;
-    old_build_leaves_new_files_alone(&mut trial, first).await;
 
     upgrade(&mut trial, second).await;
     trial.writes_continue("two of three are upgraded").await;
-    // The old versions stay in force, whoever leads: one of three nodes cannot read the next
-    // encoding.
     keeps_versions(&trial, OLD).await;
     let leader =
         *trial.nodes.up.keys().find(|node| !trial.nodes.environment.contains_key(node)).unwrap();
     upgrade(&mut trial, leader).await;
     trial.writes_continue("all are upgraded").await;
+    keeps_versions(&trial, OLD).await;
+    old_build_opens_held_files(&mut trial, first).await;
+
+    until("the operator's switch is accepted", async || {
+        trial.nodes.call(first, &["version", "switch"]).is_ok()
+    })
+    .await;
     switches_to(&trial, NEW).await;
     trial.writes_continue("commands in the next encoding, by the next zone rules and rules").await;
+    // First only the node's log has the next version, later its snapshots too.
+    old_build_leaves_new_files_alone(&mut trial, first, "the log is of").await;
     purge_up_to(&trial.nodes, trial.last_entry(first)).await;
     trial.writes_continue("snapshots of the next version").await;
-    // This start uses a snapshot that names the versions of its state.
-    upgrade(&mut trial, first).await;
-    trial.writes_continue("begun with such a snapshot").await;
+    // The next build then starts with a snapshot that names the versions of its state.
+    old_build_leaves_new_files_alone(&mut trial, first, ".hfsnap is of").await;
     keeps_versions(&trial, NEW).await;
     trial.close().await;
 }
 
-/// Both builds lead for a while. Then the older one is sent a snapshot that it cannot read.
+/// Both builds lead for a while. Then the older one installs a snapshot of the newer one.
 async fn mixed(trial: &mut Trial, new: u64, old: u64) {
     for to in [new, old, new] {
         lead(trial, to).await;
     }
     leave_behind(trial, old).await;
     trial.nodes.start(old);
-    until("the older build says what it cannot read", async || {
-        let said = trial.nodes.up.get_mut(&old).unwrap().said();
-        said.contains("format version 3 is not readable by this build, which reads up to 2")
-    })
-    .await;
-    trial.writes_continue("a snapshot of the next version is refused").await;
-    assert!(trial.nodes.up.get_mut(&old).unwrap().runs());
-    // A leader with the older build sends a snapshot that it can read.
-    let third = *trial.nodes.up.keys().find(|node| ![new, old].contains(node)).unwrap();
-    let by = trial.nodes.leader().await;
-    trial.nodes.call_until_done(by, &["leader", "transfer", "--to", &third.to_string()]).await;
     restarts_itself(&mut trial.nodes, old).await;
     trial.nodes.all_ready().await;
 }
 
+/// The older build starts on the snapshots and the log that the next one wrote before the switch.
+async fn old_build_opens_held_files(trial: &mut Trial, node: u64) {
+    purge_up_to(&trial.nodes, trial.last_entry(node)).await;
+    lead(trial, node).await;
+    trial.nodes.environment.remove(&node);
+    restart(trial, node).await;
+    lead(trial, node).await;
+    keeps_versions(trial, OLD).await;
+    upgrade(trial, node).await;
+}
+
 /// The older build refuses an upgraded data directory with a reason, and leaves it unchanged.
-async fn old_build_leaves_new_files_alone(trial: &mut Trial, node: u64) {
+async fn old_build_leaves_new_files_alone(trial: &mut Trial, node: u64, reason: &str) {
     // Before that, the node may not have written anything yet that the older build cannot read.
     follows(trial, node).await;
     let environment = trial.nodes.environment.remove(&node).unwrap();
@@ -261,7 +265,8 @@ async fn old_build_leaves_new_files_alone(trial: &mut Trial, node: u64) {
     let before = files(&trial.nodes.data(node).join("log"));
     let ended = trial.nodes.try_start(node).err().expect("the older build refuses");
     assert_eq!(ended.code, Some(1), "{}", ended.said);
-    for words in ["a later build", "format version ", "reads up to ", "Nothing was changed"] {
+    for words in [reason, "a later build", "format version ", "reads up to ", "Nothing was changed"]
+    {
         assert!(ended.said.contains(words), "{words}: {}", ended.said);
     }
     assert!(!ended.said.contains("accept-loss"), "{}", ended.said);

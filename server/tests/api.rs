@@ -21,7 +21,7 @@ mod oidc;
 mod onboarding;
 mod operators;
 mod order;
-mod pages;
+pub mod pages;
 mod payments;
 pub mod photos;
 mod pricing;

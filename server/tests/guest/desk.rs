@@ -1,5 +1,7 @@
 //! The front desk's list: arrivals, departures, guests in the hotel and changes, page by page.
 
+mod pages;
+
 use holdfast_api_types::limits::LIST_SEARCH_CHARS_MAX;
 use serde_json::{Value, json};
 

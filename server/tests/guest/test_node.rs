@@ -37,7 +37,7 @@ pub const NOW_MS: u64 = 1_799_550_000_000;
 pub struct TestNode {
     pub state: AppState,
     pub time: Arc<DrivenTime>,
-    client: Client,
+    pub client: Client,
     runner: Runner,
     dir: Option<TempDir>,
 }
@@ -98,6 +98,13 @@ impl TestNode {
     pub async fn open_with_pages(section: Value, site: &str) -> Self {
         let mail = Some(serde_json::from_value(section).unwrap());
         Self::open_under(Quota::default(), |_| Payments::mock(), mail, None, true, Some(site)).await
+    }
+
+    /// With pages, and without a mail server.
+    pub async fn open_for_browsers(is_upgraded: bool) -> Self {
+        let site = Some("http://localhost");
+        Self::open_under(Quota::default(), |_| Payments::mock(), None, None, is_upgraded, site)
+            .await
     }
 
     /// Like [`TestNode::open_sending`], under the first rules until the test raises the versions or

@@ -6,7 +6,7 @@ use holdfast_api_types::booking::BookingView;
 use holdfast_api_types::cause::Initiator;
 use holdfast_api_types::cause::draft::{CauseDraft, StatedAmount};
 use holdfast_api_types::payment::{PaymentStatus, PaymentStep, PaymentView};
-use holdfast_api_types::principal::Principal;
+use holdfast_api_types::principal::{Principal, Role};
 use holdfast_api_types::receipt::{Kind, ReceiptView};
 use holdfast_engine::booking::{AT_HOTEL, Settlement, Status};
 use holdfast_engine::money::Amount;
@@ -81,6 +81,12 @@ pub fn payment_status(ctx: &PageContext, payment: &PaymentView) -> String {
         return ctx.t("To pay at the hotel").to_owned();
     }
     ctx.status("payment", payment.status)
+}
+
+/// For whom this user may cancel or change.
+pub fn initiators(caller: &Principal) -> Vec<Initiator> {
+    let marketplace = (caller.role == Role::Admin).then_some(Initiator::Marketplace);
+    [Initiator::Guest, Initiator::Hotel].into_iter().chain(marketplace).collect()
 }
 
 pub fn initiator_name(ctx: &PageContext, initiator: Initiator) -> &'static str {

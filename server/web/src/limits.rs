@@ -44,6 +44,8 @@ pub const OFFER_NIGHTS_LISTED_MAX: usize = 14;
 pub const SITEMAP_HOTELS_MAX: u32 = 2_000;
 /// Bookings on one page of a guest's list.
 pub const OWN_BOOKINGS_PER_PAGE: usize = 20;
+/// Rooms on one page of a booking. Each costs a dry run.
+pub const BOOKING_ROOMS_PER_PAGE: u16 = 25;
 /// A guest's waitlist entries that are listed: the open ones first, then the newest.
 pub const OWN_WAITLIST_SHOWN_MAX: usize = 50;
 /// Rooms of a stay up to which a link to its hotel's page names the guests.

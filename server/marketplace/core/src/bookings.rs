@@ -6,6 +6,7 @@ pub mod change;
 pub mod desk;
 mod exceptions;
 pub mod list;
+pub mod options;
 pub mod personal;
 pub mod purchase;
 mod rooms;

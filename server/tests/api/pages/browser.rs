@@ -18,7 +18,11 @@ pub struct Browser {
 
 impl Browser {
     pub fn at(url: &str) -> Self {
-        Self { client: described::client(url, Limits::default()), cookies: BTreeMap::new() }
+        Self::with(described::client(url, Limits::default()))
+    }
+
+    pub fn with(client: Client) -> Self {
+        Self { client, cookies: BTreeMap::new() }
     }
 
     pub fn of(app: &TestServer) -> Self {

@@ -68,6 +68,7 @@ async function walkIn({ home, check, api, day, t }, clerk) {
   const stored = () => api.get('admin', `/v1/bookings/${pathname.split('/').pop()}`);
   await clerk.follow('Change dates or rooms');
   await clerk.fill({ '/check_out': day(3) });
+  await page.locator('[name="/initiated_by"][value=guest]').check();
   await clerk.press('Show the new price');
   await clerk.sees(t('Nothing has changed yet.'));
   await check(page, 'change');

@@ -15,6 +15,7 @@ mod pay;
 mod profile;
 pub mod receipts;
 mod reserve;
+pub mod rooms;
 mod searches;
 pub mod stay_fields;
 pub mod summary;

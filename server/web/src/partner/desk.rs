@@ -28,7 +28,7 @@ use holdfast_api_types::principal::Principal;
 use holdfast_api_types::sheet::Format;
 use holdfast_engine::catalogue::Hotel;
 
-use crate::guest::booking::change;
+use crate::guest::booking::{change, receipts};
 use crate::prelude::*;
 
 pub fn router() -> Router {
@@ -42,6 +42,8 @@ pub fn router() -> Router {
         .route("/partner/bookings/{id}/change", get(change::page).post(change::stay))
         .route("/partner/bookings/{id}/guest", get(change::guest_page).post(change::guest))
         .route("/partner/receipts/{id}/pdf", get(booking::receipt))
+        .route("/partner/bookings/{id}/receipts", post(receipts::issue_at_desk))
+        .route("/partner/receipts/{id}/replace", post(receipts::replace))
         .merge(actions::router())
         .merge(money::router())
         .merge(blocks::router())

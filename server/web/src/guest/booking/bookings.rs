@@ -9,9 +9,12 @@ use holdfast_api_types::payment::PaymentStatus;
 use holdfast_api_types::payment::payee::Payee;
 use holdfast_api_types::receipt::ReceiptView;
 use holdfast_engine::ids::BookingId;
+use holdfast_engine::money::Amount;
 use holdfast_marketplace::bookings::view::current_booking;
 use holdfast_marketplace::receipts::Receipts;
 
+use super::receipts::ReceiptForm;
+use super::rooms::RoomList;
 use super::summary::{Countdown, Facts, Summary, policy, time_of};
 use crate::ledger;
 use crate::limits::OWN_BOOKINGS_PER_PAGE;
@@ -21,7 +24,8 @@ use crate::prelude::*;
 #[template(path = "guest/booking/bookings.html")]
 struct List<'a> {
     ctx: &'a PageContext,
-    items: Vec<(BookingView, Summary<'a>)>,
+    /// Each with its price.
+    items: Vec<(BookingView, Summary<'a>, String)>,
     older: Option<usize>,
 }
 
@@ -32,12 +36,17 @@ struct Page<'a> {
     booking: &'a BookingView,
     summary: Summary<'a>,
     receipts: Vec<ReceiptView>,
+    receipt_form: Option<ReceiptForm<'a>>,
+    rooms: RoomList<'a>,
+    /// What earlier changes have retained.
+    retained: Amount,
     policy: Vec<String>,
     /// Whether the guest has just booked it.
     is_new: bool,
     /// If not, a link has opened the booking of an account, a hotel or an agent.
     is_own: bool,
     may_change: bool,
+    may_change_stay: bool,
     may_cancel: bool,
 }
 
@@ -67,16 +76,18 @@ pub async fn list(ctx: PageContext) -> Answer {
     }
     let mut items = Vec::new();
     for booking in bookings {
-        let summary = Summary::of_booking(&ctx, &booking)?;
-        items.push((booking, summary));
+        let stored = booking.id.parse().ok().and_then(|id| ctx.state.reader().booking(id));
+        let Some(stored) = stored else { continue };
+        let summary = Summary::of(&ctx, &ctx.state.hotel_of(&stored.terms)?, &stored.terms);
+        items.push((booking, summary, ctx.amount(stored.price_of_stay(), stored.terms.currency)));
     }
     ctx.render(&List { ctx: &ctx, items, older })
 }
 
 pub async fn page(ctx: PageContext, Id(id): Id<BookingId>) -> Answer {
     let caller = ctx.may_as_guest(Operation::GetBooking).await?;
-    let (booking, _) = &current_booking(&ctx.state.app, &caller, id).await?;
-    let summary = Summary::of_booking(&ctx, booking)?;
+    let (booking, stored) = &current_booking(&ctx.state.app, &caller, id).await?;
+    let summary = Summary::of(&ctx, &ctx.state.hotel_of(&stored.terms)?, &stored.terms);
     if matches!(booking.status, BookingStatus::AwaitingPayment | BookingStatus::Expired) {
         let until = booking.payment.expires_at.as_deref().unwrap_or_default();
         let svg = booking.payment.qr_svg.as_ref();
@@ -90,18 +101,24 @@ pub async fn page(ctx: PageContext, Id(id): Id<BookingId>) -> Answer {
             summary,
         });
     }
-    let found = ctx.state.on_behalf_of(&caller).visible_booking(id).await?;
+    let by = ctx.state.on_behalf_of(&caller);
+    let found = by.visible_booking(id).await?;
     let is_own = caller.may_touch(found.booking.principal, &found.hotel);
     let costs = ledger::cancellation_costs(&ctx, &caller, &found, Initiator::Guest);
+    let receipts = Receipts { app: &ctx.state.app, caller: &caller }.readable_of(id)?;
     ctx.render(&Page {
         ctx: &ctx,
         booking,
         summary,
-        receipts: Receipts { app: &ctx.state.app, caller: &caller }.readable_of(id)?,
+        receipt_form: ReceiptForm::issuing(&ctx, booking, &receipts).filter(|_| is_own),
+        receipts,
+        rooms: RoomList::of(&ctx, &caller, stored, Some(&found)),
+        retained: stored.balance().retained,
         policy: policy(&ctx, &booking.policy),
         is_new: ctx.param("new").is_some() && booking.status == BookingStatus::Confirmed,
         is_own,
         may_change: is_own && found.is_active(),
+        may_change_stay: by.change_options(&found, None).is_some(),
         may_cancel: !found.archived && matches!(costs, Ok(Some(_))),
     })
 }
@@ -130,7 +147,7 @@ impl Page<'_> {
         let booking = self.booking;
         let mut facts = Facts::default();
         if let Some(ended) = booking.cancellation.as_ref().or(booking.no_show.as_ref()) {
-            let amount = ended.fee.amount.saturating_sub(booking.total.amount).max(0);
+            let amount = ended.fee.amount.min(self.retained.0);
             let earlier = Money { amount, ..ended.fee.clone() };
             facts = facts.row(ctx.t("Cancellation fee"), ctx.money(&ended.fee));
             facts = facts.unless_zero(ctx, ctx.t("Of that, from an earlier change"), &earlier);
@@ -170,20 +187,5 @@ impl Page<'_> {
             }
             _ => None,
         }
-    }
-
-    /// Whether the guest may have paid more than the valid receipts state. Credit notes are negative.
-    fn may_ask_for_receipt(&self) -> bool {
-        let valid = self.receipts.iter().filter(|receipt| receipt.voided.is_none());
-        let stated = valid.fold(0_i64, |sum, receipt| sum.saturating_add(receipt.total.amount));
-        let payment = &self.booking.payment;
-        let paid = match payment.status {
-            PaymentStatus::Authorised => payment.amount.amount,
-            _ => {
-                let returned = payment.refunded.amount.saturating_add(payment.charged_back.amount);
-                payment.captured.amount.saturating_sub(returned)
-            }
-        };
-        self.is_own && paid > stated
     }
 }

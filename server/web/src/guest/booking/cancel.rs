@@ -41,7 +41,7 @@ pub async fn page(ctx: PageContext, Id(id): Id<BookingId>) -> Answer {
         Amount::ZERO => money.total(ctx.t("You get back"), amount(refund)),
         _ => money.total(ctx.t("To pay now"), amount(owed)),
     };
-    let summary = Summary::of_booking(&ctx, &booking)?;
+    let summary = Summary::of(&ctx, &found.hotel, &found.booking.terms);
     ctx.render(&Page { ctx: &ctx, id, version: booking.version, summary, fee, money })
 }
 

@@ -1,16 +1,18 @@
-//! Changing a booking: other dates or rooms, with the difference shown first, and the guest's details.
+//! Changing a booking or one room, or cancelling a room, with the difference shown first; and the
+//! guest's details.
 //!
 //! Guests and the front desk have the same pages, each under their own addresses.
 //! The preview is the page's query, so it changes nothing and can be reloaded.
 
+mod form;
+mod request;
+
 use std::sync::Arc;
 
 use holdfast_api_types::booking::BookingView;
-use holdfast_api_types::cause::Initiator;
 use holdfast_api_types::change::{ChangeBody, ChangeDraft};
-use holdfast_api_types::money::Money;
 use holdfast_api_types::principal::Principal;
-use holdfast_engine::Night;
+use holdfast_api_types::room::RoomChangeBody;
 use holdfast_engine::booking::Booking;
 use holdfast_engine::ids::BookingId;
 use holdfast_engine::money::Amount;
@@ -18,10 +20,11 @@ use holdfast_marketplace::bookings::Visible;
 use holdfast_marketplace::bookings::change::Change;
 use holdfast_marketplace::bookings::view::show_booking;
 
+use self::form::ChangeForm;
+use self::request::{draft, named_room, operation};
 use super::guest_fields::{GuestFields, with_guest};
-use super::line_fields::LineFields;
 use super::stay_fields::StayFields;
-use super::summary::{Facts, Summary, plainly, policy, refusal};
+use super::summary::{Facts, Summary, date_rule, plainly, policy, refusal};
 use crate::ledger::expected_fee;
 use crate::prelude::*;
 
@@ -31,9 +34,11 @@ struct Page<'a> {
     ctx: &'a PageContext,
     booking: &'a BookingView,
     summary: Summary<'a>,
-    choice: LineFields,
+    form: ChangeForm,
     back: String,
     preview: Option<Preview<'a>>,
+    /// Whether the form was sent, and asks for what is booked.
+    is_unchanged: bool,
 }
 
 #[derive(Template)]
@@ -61,13 +66,14 @@ struct Preview<'a> {
 async fn open(
     ctx: &PageContext,
     id: BookingId,
+    operation: Operation,
 ) -> Result<(Arc<Principal>, Visible, String), Problem> {
     if !ctx.is_portal() {
-        let caller = ctx.may_as_guest(Operation::ChangeBooking).await?;
+        let caller = ctx.may_as_guest(operation).await?;
         let found = ctx.state.on_behalf_of(&caller).visible_booking(id).await?;
         return Ok((caller, found, format!("/bookings/{id}")));
     }
-    let caller = ctx.may(Operation::ChangeBooking).await?;
+    let caller = ctx.may(operation).await?;
     let by = ctx.state.on_behalf_of(&caller);
     let found = by.visible_booking(id).await?;
     let back = format!("/partner/hotels/{}/bookings/{id}", by.own_hotel(found.hotel.id)?.id);
@@ -75,49 +81,45 @@ async fn open(
 }
 
 pub async fn page(ctx: PageContext, Id(id): Id<BookingId>) -> Answer {
-    let (caller, found, back) = open(&ctx, id).await?;
-    let booking = &show_booking(&ctx.state.app, &found.hotel, &found.booking);
-    if !found.is_active() {
-        return ctx.see(back);
-    }
     let fields = StayFields::of_query(&ctx).for_total(None);
+    let (caller, found, back) = open(&ctx, id, operation(&fields)).await?;
+    let booking = &show_booking(&ctx.state.app, &found.hotel, &found.booking);
+    let room = named_room(&found, &fields)?;
+    let Some(form) = ChangeForm::of(&ctx, &caller, &found, &booking.lines, room.as_ref()) else {
+        return ctx.see(back);
+    };
     let dry_run = || {
         let by = ctx.state.on_behalf_of(&caller);
-        let draft = draft(&ctx, &fields)?;
-        Change { by, found: &found, version: None, draft: &draft }.preview().map_err(Problem::from)
+        let draft = draft(&ctx, &caller, &found, &fields).map_err(|it| plainly(&ctx, it))?;
+        let change = Change { by, found: &found, version: None, draft: &draft };
+        change.preview().map_err(|error| refusal(&ctx, error))
     };
-    let tried = (!fields.0.is_empty()).then(dry_run).transpose();
+    // The price depends on whose wish it is.
+    let is_chosen = if ctx.is_portal() {
+        fields.has("/initiated_by")
+    } else {
+        fields.0.iter().any(|(name, _)| name != "/room")
+    };
+    let tried = is_chosen.then(dry_run).transpose();
     let (ctx, after) = match tried {
         Ok(after) => (ctx, after),
         // A refused form says the same already.
         Err(_) if ctx.problem().is_some() => (ctx, None),
-        Err(problem) => (ctx.with_problem(plainly(&ctx, problem)), None),
+        Err(problem) => (ctx.with_problem(problem), None),
     };
-    let preview = after.map(|after| Preview::of(&ctx, &found, &after, fields)).transpose()?;
-    let choice = LineFields::new(&ctx, &found.hotel, &booking.lines, 1);
-    let summary = Summary::of_booking(&ctx, booking)?;
-    ctx.render(&Page { ctx: &ctx, booking, summary, choice, back, preview })
-}
-
-fn draft(ctx: &PageContext, fields: &StayFields) -> Result<ChangeDraft, Problem> {
-    let body = ChangeBody {
-        check_in: fields.date(ctx, "/check_in")?,
-        check_out: fields.date(ctx, "/check_out")?,
-        lines: fields.lines(ctx)?,
-        expected_total: fields.total(ctx)?,
-        initiated_by: ctx.is_portal().then_some(if fields.text("/by_hotel").is_some() {
-            Initiator::Hotel
-        } else {
-            Initiator::Guest
-        }),
-        ..ChangeBody::default()
-    };
-    body.check()
+    let is_unchanged = after.as_ref().is_some_and(|after| {
+        after.terms == found.booking.terms && after.price_of_stay() == found.booking.price_of_stay()
+    });
+    let preview =
+        after.filter(|_| !is_unchanged).map(|after| Preview::of(&ctx, &found, &after, fields));
+    let summary = Summary::of(&ctx, &found.hotel, &found.booking.terms);
+    ctx.render(&Page { ctx: &ctx, booking, summary, form, back, preview, is_unchanged })
 }
 
 pub async fn stay(ctx: PageContext, Id(id): Id<BookingId>, form: Form) -> Answer {
-    let (caller, found, back) = open(&ctx, id).await?;
-    let mut draft = draft(&ctx, &StayFields::of_form(&form))?;
+    let fields = StayFields::of_form(&form);
+    let (caller, found, back) = open(&ctx, id, operation(&fields)).await?;
+    let mut draft = draft(&ctx, &caller, &found, &fields)?;
     draft.cause.expected_fee = Some(expected_fee(&ctx, &form)?);
     submit(&ctx, &caller, &found, &form, &draft).await?;
     ctx.done(
@@ -131,9 +133,9 @@ pub async fn stay(ctx: PageContext, Id(id): Id<BookingId>, form: Form) -> Answer
 }
 
 pub async fn guest_page(ctx: PageContext, Id(id): Id<BookingId>) -> Answer {
-    let (_, found, back) = open(&ctx, id).await?;
+    let (_, found, back) = open(&ctx, id, Operation::ChangeBooking).await?;
     let booking = &show_booking(&ctx.state.app, &found.hotel, &found.booking);
-    let summary = Summary::of_booking(&ctx, booking)?;
+    let summary = Summary::of(&ctx, &found.hotel, &found.booking.terms);
     let Some(who) = GuestFields::of(&summary, booking).filter(|_| found.is_active()) else {
         return ctx.see(back);
     };
@@ -141,9 +143,16 @@ pub async fn guest_page(ctx: PageContext, Id(id): Id<BookingId>) -> Answer {
 }
 
 pub async fn guest(ctx: PageContext, Id(id): Id<BookingId>, form: Form) -> Answer {
-    let (caller, found, back) = open(&ctx, id).await?;
-    let body = with_guest(&ctx, &form, json!({"requests": form.text("/requests")}));
-    submit(&ctx, &caller, &found, &form, &form.body::<ChangeBody>(body)?.check()?).await?;
+    let fields = StayFields::of_form(&form);
+    let (caller, found, back) = open(&ctx, id, operation(&fields)).await?;
+    let draft = if let Some(room) = named_room(&found, &fields)? {
+        let guest_name = Some(form.text("/guest_name").to_owned());
+        RoomChangeBody { guest_name, ..RoomChangeBody::default() }.check(room.numbers.start)?
+    } else {
+        let body = with_guest(&ctx, &form, json!({"requests": form.text("/requests")}));
+        form.body::<ChangeBody>(body)?.check()?
+    };
+    submit(&ctx, &caller, &found, &form, &draft).await?;
     ctx.done(back, ctx.t("The guest's details are saved."))
 }
 
@@ -155,31 +164,27 @@ async fn submit(
     draft: &ChangeDraft,
 ) -> Result<(), Problem> {
     let by = ctx.state.on_behalf_of(caller);
-    let key = form.key(caller, &draft.meaning())?;
+    // A draft may contain the booking's lines, which the first of two clicks has changed.
+    let key = form.key(caller, &(StayFields::of_form(form).0, form.text("expected_fee")))?;
     let change = Change { by, found, version: Some(form.version()?), draft };
     Box::pin(change.submit(Some(key))).await.map_err(|error| refusal(ctx, error))?;
     Ok(())
 }
 
 impl<'a> Preview<'a> {
-    fn of(
-        ctx: &'a PageContext,
-        found: &Visible,
-        changed: &Booking,
-        fields: StayFields,
-    ) -> Result<Self, Problem> {
-        let before = Money::new(found.booking.terms.total, found.booking.terms.currency);
+    fn of(ctx: &'a PageContext, found: &Visible, changed: &Booking, fields: StayFields) -> Self {
+        let amount = |amount: Amount| ctx.amount(amount, changed.terms.currency);
+        let before = found.booking.price_of_stay();
         let after = &show_booking(&ctx.state.app, &found.hotel, changed);
-        let more = after.total.amount.saturating_sub(before.amount);
-        let difference = Money { amount: more.saturating_abs(), ..after.total.clone() };
-        let difference = match more {
+        let more = changed.price_of_stay().saturating_sub(before);
+        let difference = match more.0 {
             0 => ctx.t("The price stays the same").to_owned(),
-            1.. => ctx.t("Costs {0} more").with(ctx.money(&difference)),
-            _ => ctx.t("Costs {0} less").with(ctx.money(&difference)),
+            1.. => ctx.t("Costs {0} more").with(amount(more)),
+            _ => ctx.t("Costs {0} less").with(amount(more.saturating_neg())),
         };
         let mut money = Facts::default()
-            .row(ctx.t("Total until now"), ctx.money(&before))
-            .row(ctx.t("New total"), ctx.money(&after.total))
+            .row(ctx.t("Total until now"), amount(before))
+            .row(ctx.t("New total"), amount(changed.price_of_stay()))
             .row(ctx.t("Price difference"), difference);
         if let Some(balance) = &after.balance {
             money = money.scheduled_and_retained(ctx, balance).unless_zero(
@@ -196,25 +201,17 @@ impl<'a> Preview<'a> {
                 _ => money.total(ctx.t("To pay now"), ctx.money(&balance.due)),
             };
         }
-        let summary = Summary::of_booking(ctx, after)?;
-        let policy = policy(ctx, &after.policy);
+        let summary = Summary::of(ctx, &found.hotel, &changed.terms);
+        let mut policy = policy(ctx, &after.policy);
+        policy.extend(summary.rooms.iter().find_map(|room| date_rule(ctx, room.date_changes)));
         let fields = fields.for_total(Some(&after.total));
-        Ok(Self { summary, money, policy, fields, fee: changed.balance().retained })
+        Self { summary, money, policy, fields, fee: changed.balance().retained }
     }
 }
 
 impl Page<'_> {
-    fn earlier(&self) -> String {
-        let stay = self.summary.stay;
-        self.moved(stay.check_in.minus(1), stay.check_out.minus(1))
-    }
-
-    fn later(&self) -> String {
-        let stay = self.summary.stay;
-        self.moved(stay.check_in.plus(1), stay.check_out.plus(1))
-    }
-
-    fn moved(&self, check_in: Night, check_out: Night) -> String {
-        format!("{}?/check_in={check_in}&/check_out={check_out}", self.ctx.path())
+    /// A name is posted, so that it is in no address.
+    fn name_action(&self) -> String {
+        self.ctx.path().replace("/change", "/guest")
     }
 }

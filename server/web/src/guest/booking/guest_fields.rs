@@ -1,7 +1,5 @@
 //! Who is staying, as fields of a form: for a guest who books or changes, and for the front desk.
 
-use std::iter::repeat_n;
-
 use holdfast_api_types::booking::BookingView;
 use holdfast_api_types::limits::ROOM_GUESTS_MAX;
 
@@ -23,11 +21,13 @@ pub struct GuestFields {
 
 impl GuestFields {
     pub fn new(summary: &Summary<'_>, names: &[String]) -> Self {
-        let each =
-            summary.rooms.iter().flat_map(|it| repeat_n(&it.room_type, it.guests.quantity.into()));
-        let rooms = each.take(ROOM_GUESTS_MAX).enumerate().map(|(at, room_type)| {
-            let label =
-                summary.ctx.t("Guest in room {0}, {1} (optional)").with(at + 1).with(room_type);
+        let each = summary.each_room().into_iter();
+        let rooms = each.take(ROOM_GUESTS_MAX).enumerate().map(|(at, (number, room))| {
+            let label = summary
+                .ctx
+                .t("Guest in room {0}, {1} (optional)")
+                .with(number)
+                .with(&room.room_type);
             (label, names.get(at).cloned().unwrap_or_default())
         });
         let rooms =
@@ -71,16 +71,11 @@ pub fn with_guest(ctx: &PageContext, form: &Form, mut body: Value) -> Value {
     body
 }
 
-/// What a booking says besides its guest, each with its label.
+/// What a booking says besides its guests, each with its label.
 pub fn extras(ctx: &PageContext, booking: &BookingView) -> Vec<(String, String)> {
-    let names =
-        (1..).zip(booking.room_guests.iter().flatten()).filter(|(_, name)| !name.is_empty());
-    let names = names.map(|(room, name)| (ctx.t("Room {0}").with(room), name.clone()));
     let others = [
         (ctx.t("Booked by"), &booking.booker_name),
         (ctx.t("Time of arrival"), &booking.arrival_time),
     ];
-    names
-        .chain(others.into_iter().filter_map(|(label, it)| Some((label.to_owned(), it.clone()?))))
-        .collect()
+    others.into_iter().filter_map(|(label, it)| Some((label.to_owned(), it.clone()?))).collect()
 }

@@ -80,7 +80,7 @@ pub async fn page(ctx: PageContext, Id(id): Id<HoldId>) -> Answer {
     let until = instant::local(held.expires_ms, &hotel.zone);
     let hold = show_hold(&ctx.state.app, &hotel, &held, status)?;
     let methods = PaymentMethods::of(&ctx, &hotel, &held.terms)?;
-    let summary = Summary::of(&ctx, hotel, held.terms.stay(), &hold.lines, &hold.quote);
+    let summary = Summary::of(&ctx, &hotel, &held.terms);
     if let Some((booking, url)) = card {
         let mut reply = ctx.render(&CardPage {
             ctx: &ctx,

@@ -3,9 +3,11 @@
 //! The same fields pass from a form to an address and back, so a choice outlasts signing in. The
 //! API's types check their values.
 
+use holdfast_api_types::cause::Sum;
 use holdfast_api_types::hold::{HoldBody, HoldView, LineBody};
 use holdfast_api_types::money::Money;
 use holdfast_engine::limits::HOLD_LINES_MAX;
+use holdfast_engine::money::{Amount, Currency};
 
 use crate::input::whole;
 use crate::prelude::*;
@@ -73,6 +75,26 @@ impl StayFields {
         self.0.iter().find(|(key, _)| key == name).map(|(_, value)| value.clone())
     }
 
+    pub fn has(&self, name: &str) -> bool {
+        self.0.iter().any(|(key, _)| key == name)
+    }
+
+    pub fn overrides(&self, ctx: &PageContext) -> bool {
+        ctx.is_portal() && self.has("/override_restrictions")
+    }
+
+    /// A price or a fee, which only the portal's forms have.
+    pub fn staff_amount(
+        &self,
+        ctx: &PageContext,
+        name: &str,
+        currency: Currency,
+    ) -> Result<Option<Sum>, Problem> {
+        let Some(text) = self.text(name).filter(|_| ctx.is_portal()) else { return Ok(None) };
+        let amount = Amount(ctx.read_amount(name, &text, currency)?);
+        Ok(Some(Sum::Money(Money::new(amount, currency))))
+    }
+
     /// As the API takes it.
     pub fn date(&self, ctx: &PageContext, name: &str) -> Result<Option<String>, Problem> {
         let night = self.text(name).map(|text| ctx.read_date(name, &text)).transpose()?;
@@ -87,6 +109,8 @@ impl StayFields {
             lines: self.lines(ctx)?.unwrap_or_default(),
             promo_code: self.text("/promo_code"),
             expected_total: self.total(ctx)?,
+            block_id: self.text("/block_id").filter(|_| ctx.is_portal()),
+            override_restrictions: self.overrides(ctx),
             ..HoldBody::default()
         })
     }
@@ -104,28 +128,40 @@ impl StayFields {
         for at in 0..=HOLD_LINES_MAX {
             let field = |name: &str| format!("/lines/{at}/{name}");
             let Some(rate_plan_id) = self.text(&field("rate_plan_id")) else { continue };
-            let room_type_id = self.text(&field("room_type_id")).or_else(|| {
-                let plan = reader.rate_plan_by_id(rate_plan_id.parse().ok()?)?;
-                Some(reader.room_type(plan.room_type)?.id.to_string())
-            });
+            let plan = rate_plan_id.parse().ok().and_then(|id| reader.rate_plan_by_id(id));
+            let room_type = plan.and_then(|plan| reader.room_type(plan.room_type));
+            let agreed_total = match room_type.as_ref().and_then(|it| reader.hotel(it.hotel)) {
+                Some(hotel) => {
+                    self.staff_amount(ctx, &field("agreed_total"), hotel.draft.currency)?
+                }
+                None => None,
+            };
+            let room_type_id =
+                self.text(&field("room_type_id")).or_else(|| room_type.map(|it| it.id.to_string()));
             let line = LineBody {
                 room_type_id: room_type_id.unwrap_or_default(),
                 rate_plan_id,
                 quantity: self.number(ctx, &field("quantity"))?.unwrap_or(1),
                 adults: self.number(ctx, &field("adults"))?.unwrap_or(0),
                 children_ages: self.ages(ctx, &field("children_ages"))?,
+                agreed_total,
+                ..LineBody::default()
             };
             lines.get_or_insert_with(Vec::new).extend(Some(line).filter(|it| it.quantity > 0));
         }
         Ok(lines)
     }
 
-    fn number<T: TryFrom<i64>>(&self, ctx: &PageContext, name: &str) -> Result<Option<T>, Problem> {
+    pub fn number<T: TryFrom<i64>>(
+        &self,
+        ctx: &PageContext,
+        name: &str,
+    ) -> Result<Option<T>, Problem> {
         let fault = || ctx.own_fault(name, ctx.t("Enter a whole number."));
         self.text(name).map(|text| whole(&text).ok_or_else(fault)).transpose()
     }
 
-    fn ages(&self, ctx: &PageContext, name: &str) -> Result<Vec<u8>, Problem> {
+    pub fn ages(&self, ctx: &PageContext, name: &str) -> Result<Vec<u8>, Problem> {
         let text = self.text(name).unwrap_or_default();
         let ages = text.split([',', ' ']).filter(|age| !age.is_empty()).map(whole::<u8>);
         let fault = || ctx.own_fault(name, ctx.t("Enter ages in years, such as 5, 8."));

@@ -2,23 +2,26 @@
 //!
 //! It words what the API's views say, and calculates no price or fee.
 
+use std::collections::BTreeMap;
 use std::iter::repeat_n;
 use std::sync::Arc;
 
 use askama::filters::HtmlSafe;
-use holdfast_api_types::booking::{BalanceView, BookingView};
+use holdfast_api_types::booking::BalanceView;
 use holdfast_api_types::error::PaymentError;
-use holdfast_api_types::hold::LineView;
+use holdfast_api_types::error::refused::product_ids;
 use holdfast_api_types::hold::draft::HoldDraft;
 use holdfast_api_types::money::Money;
 use holdfast_api_types::offer::OfferState;
-use holdfast_api_types::quote::{PolicyTier, PolicyView, QuoteView, StayQuote};
+use holdfast_api_types::quote::{PolicyTier, PolicyView, Priced, QuoteView, StayQuote};
 use holdfast_api_types::stay::RoomsView;
-use holdfast_engine::catalogue::{Hotel, RatePlan};
+use holdfast_engine::catalogue::{DateChanges, Hotel, MealPlan, RatePlan};
 use holdfast_engine::civil::LogTimeMs;
+use holdfast_engine::hold::Terms;
 use holdfast_engine::ids::RatePlanId;
 use holdfast_engine::limits::HOLD_TTL_S_DEFAULT;
 use holdfast_engine::stay::Stay;
+use holdfast_engine::zone::Zone;
 use holdfast_marketplace::Error;
 use holdfast_marketplace::holds::preview::HoldPreview;
 use jiff::Timestamp;
@@ -36,17 +39,20 @@ pub struct Summary<'a> {
     pub hotel: Arc<Hotel>,
     pub stay: Stay,
     pub rooms: Vec<Room>,
+    /// The numbers of the rooms in the order of the lines, once they are held.
+    numbers: Option<Vec<u16>>,
 }
 
 /// One line of a stay, in words.
 pub struct Room {
     pub room_type: String,
-    /// With the number of rooms.
+    /// With the number of rooms, and their dates if those are not the stay's.
     pub name: String,
     pub plan: String,
     pub party: String,
     pub guests: RoomsView,
     pub quote: Option<StayQuote>,
+    pub date_changes: DateChanges,
 }
 
 /// Names with their values. It displays as a description list.
@@ -71,26 +77,36 @@ impl HtmlSafe for Facts {}
 impl HtmlSafe for Countdown<'_> {}
 
 impl<'a> Summary<'a> {
-    pub fn of(
-        ctx: &'a PageContext,
-        hotel: Arc<Hotel>,
-        stay: Stay,
-        lines: &[LineView],
-        quote: &QuoteView,
-    ) -> Self {
-        let rooms = lines.iter().zip(&quote.lines).map(|(line, priced)| {
-            let plan = line.rate_plan_id.map(|id| id.0);
-            let room = Room::of(ctx, plan, line.quantity, line.adults, &line.children_ages);
-            Room { quote: Some(priced.quote.clone()), ..room }
-        });
-        Self { ctx, hotel, stay, rooms: rooms.collect() }
+    /// A hold or a booking, as it was sold.
+    pub fn of(ctx: &'a PageContext, hotel: &Arc<Hotel>, terms: &Terms) -> Self {
+        let summary = Self::of_lines(ctx, hotel, terms.stay(), terms.into(), &terms.zone(hotel));
+        Self { numbers: Some(terms.room_order()), ..summary }
     }
 
-    pub fn of_booking(ctx: &'a PageContext, booking: &BookingView) -> Result<Self, Problem> {
-        let hotel = booking.hotel_id.parse().ok().and_then(|id| ctx.state.reader().hotel_by_id(id));
-        let dates = booking.check_in.parse().ok().zip(booking.check_out.parse().ok());
-        let (hotel, (check_in, check_out)) = hotel.zip(dates).ok_or_else(Problem::internal)?;
-        Ok(Self::of(ctx, hotel, Stay { check_in, check_out }, &booking.lines, &booking.quote))
+    pub fn of_lines(
+        ctx: &'a PageContext,
+        hotel: &Arc<Hotel>,
+        stay: Stay,
+        priced: Priced<'_>,
+        zone: &Zone,
+    ) -> Self {
+        let reader = ctx.state.reader();
+        let ids: Vec<_> =
+            priced.lines.iter().map(|it| product_ids(reader, it.room_type, it.rate_plan)).collect();
+        let quotes = QuoteView::of(priced, zone, &ids).lines;
+        let rooms = priced.lines.iter().zip(quotes).map(|(line, quoted)| {
+            let id = quoted.rate_plan_id.map(|id| id.0);
+            let room = Room::of(ctx, id, line.quantity, line.adults, &line.children);
+            let plan = reader.rate_plan(line.rate_plan);
+            Room {
+                name: format!("{}{}", room.name, own_dates(ctx, line.stay(stay.check_in), stay)),
+                plan: plan.map(|plan| plan_words(ctx, &plan, line.meals)).unwrap_or_default(),
+                quote: Some(quoted.quote),
+                date_changes: line.date_changes,
+                ..room
+            }
+        });
+        Self { ctx, hotel: Arc::clone(hotel), stay, rooms: rooms.collect(), numbers: None }
     }
 
     /// The rooms of a request to hold at today's prices, and whether they can be had.
@@ -103,7 +119,16 @@ impl<'a> Summary<'a> {
             let room = Room::of(ctx, line.rate_plan, line.quantity, line.adults, &line.children);
             Room { quote, ..room }
         });
-        Ok((Self { ctx, hotel, stay: draft.stay, rooms: rooms.collect() }, state))
+        Ok((Self { ctx, hotel, stay: draft.stay, rooms: rooms.collect(), numbers: None }, state))
+    }
+
+    /// Each room once, with its number and the line on which it begins. Those lines come first.
+    pub fn each_room(&self) -> Vec<(u16, &Room)> {
+        let each = self.rooms.iter().flat_map(|it| repeat_n(it, it.guests.quantity.into()));
+        match &self.numbers {
+            Some(numbers) => numbers.iter().copied().zip(each).collect(),
+            None => (1..u16::MAX).zip(each).collect(),
+        }
     }
 
     pub fn hotel_name(&self) -> &str {
@@ -114,7 +139,7 @@ impl<'a> Summary<'a> {
     pub fn hotel_address(&self) -> String {
         let Stay { check_in, check_out } = self.stay;
         let dates = format!("/hotels/{}?check_in={check_in}&check_out={check_out}", self.hotel.id);
-        let each = self.rooms.iter().flat_map(|it| repeat_n(&it.guests, it.guests.quantity.into()));
+        let each = self.each_room().into_iter().map(|(_, room)| &room.guests);
         let each: Vec<_> = each.take(LINKED_ROOMS_MAX + 1).collect();
         if each.len() > LINKED_ROOMS_MAX {
             return dates;
@@ -141,7 +166,7 @@ impl<'a> Summary<'a> {
         self.ctx.t("{0} or earlier").with(self.ctx.time_of_day(self.hotel.draft.check_out_minute))
     }
 
-    /// The nights and amounts of all rooms; `None` unless each has a price.
+    /// The amounts of all rooms; `None` unless each has a price.
     pub fn price(&self) -> Option<StayQuote> {
         let quotes: Option<Vec<_>> = self.rooms.iter().map(|room| room.quote.clone()).collect();
         quotes?.into_iter().reduce(StayQuote::plus)
@@ -158,10 +183,18 @@ impl<'a> Summary<'a> {
             .total(ctx.t("Total"), ctx.money(&amounts.total))
     }
 
-    fn nightly(&self, price: &StayQuote) -> Facts {
-        let nights = price.nights.iter();
-        nights.fold(Facts::default(), |all, it| {
-            all.row(self.ctx.day(it.night.0), self.ctx.money(&it.total))
+    /// By date, because lines can have different nights.
+    fn nightly(&self) -> Facts {
+        let mut totals = BTreeMap::new();
+        for night in self.rooms.iter().filter_map(|it| it.quote.as_ref()).flat_map(|it| &it.nights)
+        {
+            let total = totals
+                .entry(night.night.0)
+                .or_insert_with(|| Money { amount: 0, ..night.total.clone() });
+            total.amount = total.amount.saturating_add(night.total.amount);
+        }
+        totals.iter().fold(Facts::default(), |all, (night, total)| {
+            all.row(self.ctx.day(night), self.ctx.money(total))
         })
     }
 
@@ -175,7 +208,9 @@ impl<'a> Summary<'a> {
             let total = quote.amounts.total.clone();
             let fee_after = if tiers.is_empty() { Money { amount: 0, ..total } } else { total };
             let name = (self.rooms.len() > 1).then_some(room.name.as_str());
-            (name, policy(self.ctx, &PolicyView { tiers, fee_after }))
+            let mut sentences = policy(self.ctx, &PolicyView { tiers, fee_after });
+            sentences.extend(date_rule(self.ctx, room.date_changes));
+            (name, sentences)
         });
         policies.collect()
     }
@@ -204,6 +239,31 @@ pub fn policy(ctx: &PageContext, policy: &PolicyView) -> Vec<String> {
     sentences
 }
 
+/// The condition for moving a stay, if its plan has one.
+pub fn date_rule(ctx: &PageContext, rule: DateChanges) -> Option<String> {
+    (rule == DateChanges::WhileFree)
+        .then(|| ctx.t("The dates can be moved only while cancelling is free.").to_owned())
+}
+
+/// What that condition means once cancelling costs a fee.
+pub fn fixed_dates(ctx: &PageContext) -> &'static str {
+    if ctx.is_portal() {
+        ctx.t(
+            "This rate no longer lets the guest move the dates, unless you override restrictions.",
+        )
+    } else {
+        ctx.t("Cancelling is no longer free, so only the hotel can move this stay to other dates.")
+    }
+}
+
+/// ` (Tue 13 Apr – Thu 15 Apr)`, or nothing if the part is the whole stay.
+pub fn own_dates(ctx: &PageContext, part: Stay, whole: Stay) -> String {
+    if part == whole {
+        return String::new();
+    }
+    format!(" ({} – {})", ctx.day(part.check_in), ctx.day(part.check_out))
+}
+
 /// The log time of an instant in a view.
 pub fn time_of(instant: &str) -> LogTimeMs {
     let ms = instant.parse::<Timestamp>().map_or(0, Timestamp::as_millisecond);
@@ -227,7 +287,8 @@ impl Room {
         Self {
             room_type: name.to_owned(),
             name: format!("{quantity} × {name}"),
-            plan: plan.map(|plan| plan_words(ctx, &plan)).unwrap_or_default(),
+            date_changes: plan.as_ref().map(|plan| plan.draft.date_changes).unwrap_or_default(),
+            plan: plan.map(|plan| plan_words(ctx, &plan, None)).unwrap_or_default(),
             party: if quantity > 1 { ctx.t("{0} in each room").with(party) } else { party },
             guests: RoomsView { quantity, adults, children_ages: children.to_vec() },
             quote: None,
@@ -244,8 +305,9 @@ pub fn party(ctx: &PageContext, adults: u8, children: &[u8]) -> String {
     text.with(ctx.children(children.len())).with(ages(children))
 }
 
-fn plan_words(ctx: &PageContext, plan: &RatePlan) -> String {
-    let meals = ctx.meals(plan.draft.meal_plan);
+/// The plan's name with the meals that were `sold`, or else with its own.
+pub fn plan_words(ctx: &PageContext, plan: &RatePlan, sold: Option<MealPlan>) -> String {
+    let meals = ctx.meals(sold.unwrap_or(plan.draft.meal_plan));
     let name = ctx.name(&plan.draft.name);
     if name.contains(meals) { name.to_owned() } else { format!("{name} · {meals}") }
 }
@@ -302,6 +364,12 @@ impl<'a> Countdown<'a> {
 pub fn refusal(ctx: &PageContext, error: Error) -> Problem {
     match error {
         Error::Payment(PaymentError::FeeChanged { .. }) => fee_changed(ctx),
+        Error::Payment(PaymentError::FeeTooHigh { most, currency }) => {
+            let detail = ctx.t(
+                "Enter at most {0}. A fee can only be lowered, and only a guest's own wish costs one.",
+            );
+            ctx.own_fault("/fee", detail.with(ctx.amount(most, currency)))
+        }
         other => plainly(ctx, other.into()),
     }
 }
@@ -316,8 +384,13 @@ pub fn plainly(ctx: &PageContext, problem: Problem) -> Problem {
         "stay.restricted" => ctx.t("The hotel does not allow this stay."),
         "promo.not_valid" | "promo.exhausted" => ctx.t("The promotion code cannot be used here."),
         "price.changed" => ctx.t("The price has changed. Check the new one, and confirm again."),
+        "booking.dates_fixed" => fixed_dates(ctx),
+        "booking.too_large" => ctx.t("This booking has too many different rooms. Make a second one."),
+        "booking.state" if ctx.is_portal() && ctx.has_numbered_rooms() => {
+            ctx.t("This is no longer possible for this booking.")
+        }
         "booking.state" if ctx.is_portal() => ctx.t("This is no longer possible. Once a guest has arrived, only the check-out can change; on the day of arrival, undo the check-in first."),
-"booking.state" => {
+        "booking.state" => {
             ctx.t("This is no longer possible for this booking. Please ask the hotel.")
         }
         "list.length" => ctx.t("Choose at least one room."),

@@ -15,6 +15,7 @@ use holdfast_engine::party::Party;
 
 use super::labels;
 use super::trip::{Trip, guests, joined};
+use crate::guest::booking::summary::date_rule;
 use crate::limits::OFFER_NIGHTS_LISTED_MAX;
 use crate::prelude::*;
 
@@ -58,6 +59,7 @@ pub struct Price {
     pub is_free: bool,
     /// What cancelling costs now.
     pub cancellation: String,
+    pub date_rule: Option<String>,
     /// What it costs at each time to come.
     pub fees: Vec<(String, String)>,
 }
@@ -143,6 +145,7 @@ impl Price {
             shares: if terms.party.rooms() > 1 { shares(ctx, &view.party) } else { Vec::new() },
             is_free: view.free_cancellation_until.is_some(),
             cancellation,
+            date_rule: date_rule(ctx, plan.draft.date_changes),
             fees,
         }
     }

@@ -114,6 +114,14 @@ impl Labels<'_> {
         options(self.0.meal_plans())
     }
 
+    pub fn date_changes(self) -> Options {
+        let ctx = self.0;
+        options([
+            ("while_free", ctx.t("Only while cancelling is free")),
+            ("always", ctx.t("At any time")),
+        ])
+    }
+
     pub fn inclusions(self) -> Options {
         let ctx = self.0;
         options([

@@ -4,7 +4,7 @@ use std::cmp::Reverse;
 
 use holdfast_api_types::check::minute_text;
 use holdfast_api_types::limits::AMOUNT_MAX;
-use holdfast_api_types::rate_plan::MealPlan;
+use holdfast_api_types::rate_plan::{DateChanges, MealPlan};
 use holdfast_engine::catalogue::{
     Adjustment, Deposit, Occupancies, OccupancyPrice, Penalty, Policy, RatePlanDraft, StayRules,
     Text, Tier,
@@ -21,8 +21,10 @@ use crate::prelude::*;
 /// The time that a new deadline begins with, as a minute of the day.
 const USUAL_DEADLINE: u16 = 18 * 60;
 
-/// What a new plan begins with: free cancellation until the evening before.
-pub fn usual() -> RatePlanDraft {
+/// What a new plan begins with: free cancellation and other dates until the evening before.
+pub fn usual(ctx: &PageContext) -> RatePlanDraft {
+    let date_changes =
+        if ctx.has_numbered_rooms() { DateChanges::WhileFree } else { DateChanges::Always };
     let free = Tier { until_days: 1, until_minute: USUAL_DEADLINE, penalty: Penalty::PercentBp(0) };
     RatePlanDraft {
         name: Text { th: String::new(), en: String::new() },
@@ -35,6 +37,7 @@ pub fn usual() -> RatePlanDraft {
         price_max: None,
         occupancy: Occupancies::default(),
         derived_from: None,
+        date_changes: date_changes.into(),
     }
 }
 
@@ -45,6 +48,7 @@ pub fn saved(ctx: &PageContext, draft: &RatePlanDraft, currency: Currency) -> Sa
     saved.text("/name", &draft.name);
     saved.set("/meal_plan", ctx.code(MealPlan::from(draft.meal_plan)));
     saved.set("/tax_inclusive", draft.tax_inclusive);
+    saved.set("/date_changes", ctx.code(DateChanges::from(draft.date_changes)));
     save_policy(&mut saved, &draft.policy, &major);
     let (kind, value) = match draft.deposit {
         Deposit::Whole => ("", String::new()),
@@ -139,6 +143,7 @@ pub fn read(typed: &mut Typed<'_>) -> Value {
         "meal_plan": form.text("/meal_plan"),
         "tax_inclusive": form.text("/tax_inclusive") == "true",
         "cancellation": tiers,
+        "date_changes": form.optional("/date_changes"),
         "deposit": typed.charge("/deposit", AMOUNT_MAX),
         "derived_from": derived_from,
         "occupancy": occupancy,

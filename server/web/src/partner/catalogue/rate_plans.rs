@@ -47,7 +47,8 @@ pub fn router() -> Router {
 async fn page(ctx: PageContext, within: Within) -> Answer {
     let caller = ctx.may(Operation::GetRatePlan).await?;
     let subject = Subject::own(&ctx, &caller, &within)?;
-    let draft = subject.plan.as_ref().map_or_else(plan_form::usual, |plan| plan.draft.clone());
+    let draft =
+        subject.plan.as_ref().map_or_else(|| plan_form::usual(&ctx), |plan| plan.draft.clone());
     let mut saved = plan_form::saved(&ctx, &draft, subject.hotel.draft.currency);
     saved.each("/code", subject.plan.as_ref().and_then(|plan| ctx.state.rate_plan_code(plan)));
     let e = Editor::new(&ctx, ctx.path(), saved, subject.plan.as_ref().map(|plan| plan.version));

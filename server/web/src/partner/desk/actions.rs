@@ -6,15 +6,17 @@ use holdfast_api_types::cause::draft::CauseDraft;
 use holdfast_api_types::cause::{Initiator, NoShowBody, Sum};
 use holdfast_api_types::error::PaymentError;
 use holdfast_api_types::money::Money;
-use holdfast_api_types::principal::{Principal, Role};
+use holdfast_api_types::principal::Principal;
 use holdfast_engine::booking::{Booking, Status};
 use holdfast_engine::ids::BookingId;
 use holdfast_engine::money::Amount;
+use holdfast_marketplace::mail::resend_confirmation;
 use holdfast_marketplace::privacy::Named;
 use holdfast_marketplace::{Error, waits};
 
 use super::stays::{address, guest_name};
-use crate::ledger::expected_fee;
+use crate::guest::booking::summary::refusal;
+use crate::ledger::{expected_fee, initiators};
 use crate::limits::NOTICE_NAME_CHARS_MAX;
 use crate::prelude::*;
 
@@ -26,6 +28,7 @@ pub fn router() -> Router {
         .route("/partner/bookings/{id}/undo", post(undo))
         .route("/partner/bookings/{id}/erase", post(erase))
         .route("/partner/bookings/{id}/cancel", post(cancel))
+        .route("/partner/bookings/{id}/confirmation", post(resend))
 }
 
 async fn check_in(ctx: PageContext, Id(id): Id<BookingId>, form: Form) -> Answer {
@@ -59,6 +62,13 @@ async fn undo(ctx: PageContext, Id(id): Id<BookingId>, form: Form) -> Answer {
     ctx.done(address(&hotel, id), ctx.t("It is undone."))
 }
 
+async fn resend(ctx: PageContext, Id(id): Id<BookingId>, form: Form) -> Answer {
+    let caller = ctx.may(Operation::ResendConfirmation).await?;
+    let key = form.key(&caller, &())?;
+    Box::pin(resend_confirmation(ctx.state.on_behalf_of(&caller), id, Some(key))).await?;
+    ctx.done(form.page(), ctx.t("The confirmation will be sent again."))
+}
+
 async fn erase(ctx: PageContext, Id(id): Id<BookingId>, form: Form) -> Answer {
     let caller = ctx.may(Operation::EraseGuest).await?;
     waits::outside(Box::pin(ctx.state.privacy.erase(&caller, Named::Booking(id), false))).await?;
@@ -76,12 +86,6 @@ async fn cancel(ctx: PageContext, Id(id): Id<BookingId>, form: Form) -> Answer {
         done.map_err(|error| worded(&ctx, error))?;
     }
     ctx.done(address(&found.hotel, id), ctx.t("The booking is cancelled."))
-}
-
-/// For whom this user may cancel.
-pub fn initiators(caller: &Principal) -> Vec<Initiator> {
-    let marketplace = (caller.role == Role::Admin).then_some(Initiator::Marketplace);
-    [Initiator::Guest, Initiator::Hotel].into_iter().chain(marketplace).collect()
 }
 
 fn cancellation(
@@ -115,12 +119,7 @@ fn fee_and_reason(form: &Form, booking: &Booking) -> Result<CauseDraft, Problem>
 /// The API speaks of minor units, and of its own fields.
 fn worded(ctx: &PageContext, error: Error) -> Problem {
     match error {
-        Error::Payment(PaymentError::FeeTooHigh { most, currency }) => {
-            let detail = ctx.t(
-                "Enter at most {0}. A fee can only be lowered, and only a guest's own wish costs one.",
-            );
-            ctx.own_fault("/fee", detail.with(ctx.amount(most, currency)))
-        }
+        Error::Payment(PaymentError::FeeTooHigh { .. }) => refusal(ctx, error),
         Error::Payment(PaymentError::FeeChanged { .. }) => {
             ctx.own_problem(ctx.t("The fee has changed. Nothing was cancelled. Check the new fee."))
         }

@@ -13,19 +13,17 @@ use holdfast_api_types::principal::Principal;
 use holdfast_api_types::receipt::{ReceiptId, ReceiptView};
 use holdfast_engine::booking::{Booking, Settlement};
 use holdfast_engine::catalogue::Hotel;
-use holdfast_engine::hold::Line;
 use holdfast_engine::money::Amount;
 use holdfast_marketplace::bookings::Visible;
 use holdfast_marketplace::bookings::desk::{Steps, no_show_fee};
 use holdfast_marketplace::bookings::view::current_booking;
 use holdfast_marketplace::receipts::Receipts;
 
-use super::actions::initiators;
 use super::history::{self, Event};
-use super::stays::{channel, rooms_label, tone};
+use super::stays::{channel, tone};
 use super::{in_hotel, no_page};
-use crate::guest::booking::party;
-use crate::guest::booking::receipts::pdf_for;
+use crate::guest::booking::receipts::{ReceiptForm, pdf_for};
+use crate::guest::booking::rooms::RoomList;
 use crate::ledger;
 use crate::prelude::*;
 
@@ -39,12 +37,15 @@ struct Page<'a> {
     steps: Steps,
     /// It is made and not archived, and the user may act on it.
     is_open: bool,
+    may_change_stay: bool,
+    rooms: RoomList<'a>,
     /// What cancelling costs now, by who wants it; empty if it is not possible.
     cancelling: Vec<(Initiator, Settlement)>,
     /// What a no-show costs, if one can be reported.
     no_show: Option<Settlement>,
     /// Receipts and credit notes, oldest first.
     documents: Vec<ReceiptView>,
+    receipt_forms: Vec<ReceiptForm<'a>>,
     /// `None` if the audit trail cannot be read now.
     history: Option<Vec<Event>>,
 }
@@ -71,18 +72,26 @@ pub async fn page(ctx: PageContext, ids: Path<(String, String)>) -> Answer {
     if booking.terms.hotel != hotel.ix {
         return Err(no_page());
     }
-    let made = ctx.state.on_behalf_of(&caller).visible_booking(id).await.ok();
+    let by = ctx.state.on_behalf_of(&caller);
+    let made = by.visible_booking(id).await.ok();
     let history = match made {
         Some(_) => Box::pin(history::of(&ctx, &caller, &hotel, id)).await.ok(),
         None => Some(Vec::new()),
     };
-    let open = made.filter(|it| !it.archived && ctx.can(Operation::CheckIn));
-    let steps =
-        open.as_ref().map(|_| Steps::of(&ctx.state.app, &hotel, &booking)).unwrap_or_default();
-    let cancelling = open.as_ref().map(|it| cancelling(&ctx, &caller, it)).unwrap_or_default();
-    let missed = open.as_ref().filter(|_| steps.can_be_no_show);
+    let rooms = RoomList::of(&ctx, &caller, &booking, made.as_ref());
+    let open = made.as_ref().filter(|it| !it.archived && ctx.can(Operation::CheckIn));
+    let steps = open.map(|_| Steps::of(&ctx.state.app, &hotel, &booking)).unwrap_or_default();
+    let cancelling = open.map(|it| cancelling(&ctx, &caller, it)).unwrap_or_default();
+    let missed = open.filter(|_| steps.can_be_no_show);
     let no_show = missed.map(|it| it.booking.settle(no_show_fee(it), ctx.state.now_ms()));
     let documents = Receipts { app: &ctx.state.app, caller: &caller }.readable_of(id)?;
+    let mut receipt_forms = Vec::new();
+    if made.is_some() && ctx.can(Operation::IssueReceipt) {
+        receipt_forms.extend(ReceiptForm::issuing(&ctx, &view, &documents));
+    }
+    if ctx.can(Operation::VoidReceipt) {
+        receipt_forms.extend(ReceiptForm::replacing(&ctx, &view, &documents));
+    }
     ctx.render(&Page {
         ctx: &ctx,
         hotel: &hotel,
@@ -90,9 +99,12 @@ pub async fn page(ctx: PageContext, ids: Path<(String, String)>) -> Answer {
         view,
         steps,
         is_open: open.is_some(),
+        may_change_stay: open.is_some_and(|it| by.change_options(it, None).is_some()),
+        rooms,
         cancelling,
         no_show,
         documents,
+        receipt_forms,
         history,
     })
 }
@@ -111,7 +123,7 @@ fn cancelling(
         let costs = ledger::cancellation_costs(ctx, caller, found, initiator).ok().flatten();
         costs.map(|costs| (initiator, costs))
     };
-    initiators(caller).into_iter().filter_map(with_costs).collect()
+    ledger::initiators(caller).into_iter().filter_map(with_costs).collect()
 }
 
 impl Page<'_> {
@@ -128,14 +140,9 @@ impl Page<'_> {
         tone(self.view.status)
     }
 
-    fn room(&self, line: &Line) -> String {
-        rooms_label(self.ctx, line.quantity, line.room_type)
-    }
-
-    fn terms(&self, line: &Line) -> String {
-        let plan = self.ctx.state.reader().rate_plan(line.rate_plan);
-        let plan = plan.as_ref().map_or("", |plan| self.ctx.name(&plan.draft.name));
-        format!("{plan} · {}", party(self.ctx, line.adults, &line.children))
+    fn may_resend(&self) -> bool {
+        self.ctx.can(Operation::ResendConfirmation)
+            && self.view.guest.as_ref().is_some_and(|guest| !guest.email.is_empty())
     }
 
     fn amount(&self, amount: impl std::borrow::Borrow<Amount>) -> String {

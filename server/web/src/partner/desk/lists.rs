@@ -9,7 +9,7 @@ use holdfast_engine::catalogue::Hotel;
 use holdfast_engine::ids::HotelId;
 use holdfast_marketplace::bookings::view::show_booking;
 
-use super::stays::rooms_label;
+use super::stays::line_label;
 use crate::guest::booking::party;
 use crate::prelude::*;
 
@@ -25,8 +25,10 @@ struct Page<'a> {
 
 struct Row {
     booking: BookingView,
-    /// The rooms, the party and the meals of each line.
+    /// The rooms, the party and the meals of each line that is in the hotel on the day.
     lines: Vec<(String, String, &'static str)>,
+    /// The names for its rooms.
+    names: Option<String>,
     /// Negative if the guest gets money back.
     balance: String,
 }
@@ -39,9 +41,9 @@ pub async fn page(ctx: PageContext, Id(id): Id<HotelId>) -> Answer {
     let work = async move {
         let found = ctx.state.day_lists(&hotel, day);
         let lists = [
-            ("arrivals", ctx.t("Arrivals"), rows(&ctx, &hotel, &found.arrivals)),
-            ("departures", ctx.t("Departures"), rows(&ctx, &hotel, &found.departures)),
-            ("in-house", ctx.t("In house"), rows(&ctx, &hotel, &found.in_house)),
+            ("arrivals", ctx.t("Arrivals"), rows(&ctx, &hotel, day, &found.arrivals)),
+            ("departures", ctx.t("Departures"), rows(&ctx, &hotel, day, &found.departures)),
+            ("in-house", ctx.t("In house"), rows(&ctx, &hotel, day, &found.in_house)),
         ];
         ctx.render(&Page { ctx: &ctx, hotel: &hotel, day, lists })
     };
@@ -49,22 +51,32 @@ pub async fn page(ctx: PageContext, Id(id): Id<HotelId>) -> Answer {
 }
 
 /// By the guest's name.
-fn rows(ctx: &PageContext, hotel: &Hotel, bookings: &[Arc<Booking>]) -> Vec<Row> {
+fn rows(ctx: &PageContext, hotel: &Hotel, day: Night, bookings: &[Arc<Booking>]) -> Vec<Row> {
     let rows = bookings.iter().map(|booking| {
-        let lines = booking.terms.lines.iter().map(|line| {
+        let terms = &booking.terms;
+        // Guests who are overdue still have their last rooms.
+        let day = day.min(terms.check_out);
+        let lines =
+            terms.dated_lines().filter(|(it, _)| (it.check_in..=it.check_out).contains(&day));
+        let lines = lines.map(|(_, line)| {
             let plan = ctx.state.reader().rate_plan(line.rate_plan);
             let party = party(ctx, line.adults, &line.children);
             let party =
                 if line.quantity > 1 { ctx.t("{0} in each room").with(party) } else { party };
             (
-                rooms_label(ctx, line.quantity, line.room_type),
+                line_label(ctx, terms, line),
                 party,
-                plan.map_or("", |it| ctx.meals(it.draft.meal_plan)),
+                plan.map_or("", |it| ctx.meals(line.meals.unwrap_or(it.draft.meal_plan))),
             )
         });
         Row {
             booking: show_booking(&ctx.state, hotel, booking),
             lines: lines.collect(),
+            names: ctx
+                .state
+                .app
+                .personal_of(booking)
+                .and_then(|it| it.extras.room_guests_line(terms)),
             balance: ctx.amount(booking.owed(true), booking.terms.currency),
         }
     });

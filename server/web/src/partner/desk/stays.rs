@@ -4,10 +4,12 @@ use askama::filters::HtmlSafe;
 use holdfast_api_types::booking::BookingStatus;
 use holdfast_engine::booking::Booking;
 use holdfast_engine::catalogue::Hotel;
+use holdfast_engine::hold::{Line, Terms};
 use holdfast_engine::ids::{BookingId, RoomTypeIx};
 use holdfast_engine::money::Amount;
 use holdfast_marketplace::bookings::desk::Steps;
 
+use crate::guest::booking::summary::own_dates;
 use crate::prelude::*;
 
 #[derive(Template)]
@@ -39,7 +41,7 @@ impl<'a> Stay<'a> {
 
     fn rooms(&self) -> String {
         let lines = self.booking.terms.lines.iter();
-        let lines = lines.map(|it| rooms_label(self.ctx, it.quantity, it.room_type));
+        let lines = lines.map(|it| line_label(self.ctx, &self.booking.terms, it));
         lines.collect::<Vec<_>>().join(", ")
     }
 
@@ -69,6 +71,12 @@ pub fn room_name(ctx: &PageContext, ix: RoomTypeIx) -> String {
 /// `2 × Deluxe`.
 pub fn rooms_label(ctx: &PageContext, quantity: u16, room_type: RoomTypeIx) -> String {
     format!("{quantity} × {}", room_name(ctx, room_type))
+}
+
+/// The same with the line's dates, if they are not the booking's.
+pub fn line_label(ctx: &PageContext, terms: &Terms, line: &Line) -> String {
+    let dates = own_dates(ctx, line.stay(terms.check_in), terms.stay());
+    format!("{}{dates}", rooms_label(ctx, line.quantity, line.room_type))
 }
 
 /// Partners name their own channels.

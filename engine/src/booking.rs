@@ -4,6 +4,7 @@ pub mod account;
 pub mod cause;
 pub mod fees;
 pub mod ledger;
+pub(crate) mod packed;
 pub mod rooms;
 pub mod timing;
 

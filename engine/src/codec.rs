@@ -142,6 +142,20 @@ pub fn decode_first<T: Decode<()>>(bytes: &[u8]) -> Result<(T, usize), Error> {
         .map_err(|error| Error::Malformed(error.to_string()))
 }
 
+/// A value with variable-length integers, and without a version byte.
+pub(crate) fn encode_compact<T: Encode>(value: &T) -> Vec<u8> {
+    let mut bytes = Vec::with_capacity(256);
+    let outcome = bincode::encode_into_std_write(value, &mut bytes, bincode::config::standard());
+    debug_assert!(outcome.is_ok(), "encoding into memory failed: {outcome:?}");
+    bytes
+}
+
+/// Reads the first value that [`encode_compact`] wrote, and returns its length, too.
+pub(crate) fn decode_compact<T: Decode<()>>(bytes: &[u8]) -> Result<(T, usize), Error> {
+    bincode::decode_from_slice(bytes, bincode::config::standard().with_limit::<BATCH_BYTES_MAX>())
+        .map_err(|error| Error::Malformed(error.to_string()))
+}
+
 /// The input ends within a field.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Cut;

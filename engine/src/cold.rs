@@ -17,6 +17,7 @@ use crate::hold::Hold;
 use crate::ids::HoldId;
 use crate::limits::COLD_GENERATION_BLOCKS;
 use crate::outcome::Outcome;
+use crate::rules::Rules;
 use crate::state::Shared;
 use crate::state::keys::Stored;
 
@@ -142,6 +143,8 @@ pub struct Generation {
     pub newest_ms: LogTimeMs,
     /// In order. Those that are forgotten already are empty.
     pub blocks: Vec<Block>,
+    /// Those in force when it became complete, which decide the format of its file.
+    pub rules: Rules,
     pub(crate) shared: Arc<Shared>,
 }
 

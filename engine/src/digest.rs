@@ -138,7 +138,7 @@ impl Writer {
             .wrapping_add(self.digest_cold()),
             references: self.digest_references(),
             sources: Sum::of_table(&shared.sources, |name, seq| (name.clone(), *seq)),
-            guest_keys: Sum::of_table(&shared.guest_keys, |guest, keys| (*guest, keys.clone())),
+            guest_keys: Sum::of_table(&shared.guest_keys, |guest, keys| (*guest, keys.unpack())),
             taxes: Sum::of(shared.taxes().entries().iter().copied()),
             blocks: self.digest_blocks(),
             waitlist: self.digest_waitlist(),
@@ -242,7 +242,7 @@ impl Writer {
     }
 
     fn digest_bookings(&self) -> u128 {
-        Sum::of_table(&self.shared.bookings, |_, booking| {
+        Sum::of(self.shared.bookings.iter().map(|(_, booking)| {
             let names = (
                 booking.id,
                 booking.principal,
@@ -252,7 +252,7 @@ impl Writer {
             );
             let parts = (Arc::clone(&booking.guest), booking.payment.clone());
             (names, Arc::clone(&booking.terms), booking.status, parts)
-        })
+        }))
     }
 }
 

@@ -195,6 +195,10 @@ impl BookingId {
     /// the id. It is no key: two bookings share one with a probability of about 1 in 10^15.
     #[must_use]
     pub fn reference(self) -> String {
+        String::from_utf8_lossy(&self.reference_digits()).into_owned()
+    }
+
+    pub(crate) fn reference_digits(self) -> [u8; 10] {
         let mut rest = (self.0 >> 16) & 0x3FFF_FFFF_FFFF | ((self.0 >> 64) & 0xF) << 46;
         let mut text = [0u8; 10];
         for digit in text.iter_mut().rev() {
@@ -205,7 +209,7 @@ impl BookingId {
             }
             rest >>= 5;
         }
-        String::from_utf8_lossy(&text).into_owned()
+        text
     }
 }
 

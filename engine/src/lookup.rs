@@ -39,8 +39,11 @@ impl Lookup {
     /// All that find this booking.
     pub fn of(booking: &Booking) -> impl Iterator<Item = Self> + use<> {
         let guest = booking.principal.is_guest().then(|| Self::principal(booking.principal));
-        [Self::reference(&booking.id.reference()), Self::address(booking.guest.guest)]
-            .into_iter()
-            .chain(guest)
+        [
+            Self(xxh3_64_with_seed(&booking.id.reference_digits(), 1)),
+            Self::address(booking.guest.guest),
+        ]
+        .into_iter()
+        .chain(guest)
     }
 }

@@ -56,6 +56,8 @@ pub enum Feature {
     /// A booking is made of numbered rooms, which keep what they were sold with and change one by one.
     /// Staff agree prices and override restrictions, and a plan can fix the dates.
     Rooms,
+    /// Snapshots have packed bookings, and blocks of cold records begin with their names.
+    PackedFiles,
 }
 
 impl Feature {
@@ -83,7 +85,8 @@ impl Feature {
             | Self::UndoRestoresDebt
             | Self::UnpaidQuota
             | Self::PromoFollowsHolds
-            | Self::Rooms => Rules(3),
+            | Self::Rooms
+            | Self::PackedFiles => Rules(3),
         }
     }
 }

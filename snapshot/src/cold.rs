@@ -2,15 +2,16 @@
 //! snapshot lists them like segments of the archive, so they are sent and backed up like those.
 //!
 //! ```text
-//! file   | magic "HFCOLD\r\n" | version u16 = 1 | entry × 64 | frame × 64 |
+//! file   | magic "HFCOLD\r\n" | version u16 | entry × 64 | frame × 64 |
 //! entry  | length of the frame u64 | its XXH3-64, seeded with the block's number, u64 |
-//! frame  | zstd of: group … |
+//! frame  | zstd of: preface | group … |
+//! preface| length u64 | group … |      from version 2 on; its rows are cut off after their names
 //! group  | length u64 | rows u64 | the first byte of each row, then the second of each, … |
 //! row    | names | the engine's row |
 //! ```
 //!
 //! A group has the rows of one length. Most of their bytes are equal, so their columns compress to
-//! little more than the ids and digests in them.
+//! little more than the ids and digests in them. A start unpacks only the prefaces.
 //!
 //! **Invariant**: no byte of a frame is used before its checksum was verified.
 
@@ -19,6 +20,7 @@ use std::io::{self, Read, SeekFrom};
 use std::panic::resume_unwind;
 use std::thread;
 
+use holdfast_engine::Feature;
 use holdfast_engine::Writer as StateWriter;
 use holdfast_engine::archive::Archived;
 use holdfast_engine::codec::{self, Cut, Fields};
@@ -28,12 +30,13 @@ use holdfast_engine::limits::{COLD_BLOCK_ANSWERS, COLD_GENERATION_BLOCKS};
 use xxhash_rust::xxh3::xxh3_64_with_seed;
 
 use crate::backup::Hash;
-use crate::limits::COLD_BLOCK_BYTES_MAX;
+use crate::limits::{BLOCK_BYTES, COLD_BLOCK_BYTES_MAX};
 use crate::shelf::DAMAGED;
 use crate::{ArchiveSegment, ArchiveSegmentError, Input, Shelf, load};
 
 /// Magic bytes and version.
 const START: &[u8] = b"HFCOLD\r\n\x01\x00";
+const START_WITH_PREFACES: &[u8] = b"HFCOLD\r\n\x02\x00";
 /// Bytes before the first frame.
 const HEAD_BYTES: u64 = START.len() as u64 + 16 * COLD_GENERATION_BLOCKS;
 /// Rows of a block: its answers, and twice as many ended holds.
@@ -54,10 +57,11 @@ impl ArchiveSegment {
     /// The file of a generation, and how a snapshot lists it.
     pub fn of_generation(generation: &Generation) -> io::Result<(Self, Vec<u8>)> {
         let mut compressor = zstd::bulk::Compressor::new(LEVEL)?;
-        let mut file = START.to_vec();
+        let has_prefaces = generation.rules.has(Feature::PackedFiles);
+        let mut file = if has_prefaces { START_WITH_PREFACES } else { START }.to_vec();
         let mut frames = Vec::new();
         for (block, rows) in blocks_of(generation.number).zip(&generation.blocks) {
-            let frame = compressor.compress(&groups_of(rows))?;
+            let frame = compressor.compress(&contents_of(rows, has_prefaces))?;
             file.extend((frame.len() as u64).to_le_bytes());
             file.extend(xxh3_64_with_seed(&frame, block).to_le_bytes());
             frames.extend_from_slice(&frame);
@@ -76,13 +80,14 @@ impl ArchiveSegment {
         &self,
         file: &mut dyn Input,
         block: u64,
+        wanted: Wanted,
     ) -> Result<ColdBlock, ArchiveSegmentError> {
-        let read = ColdBlock::read(file, block, COLD_BLOCK_BYTES_MAX);
+        let read = ColdBlock::read_only(wanted, file, block, COLD_BLOCK_BYTES_MAX);
         read.map_err(|error| self.failed(error))?.ok_or_else(|| self.damaged())
     }
 }
 
-fn groups_of(rows: &[Row]) -> Vec<u8> {
+fn contents_of(rows: &[Row], has_preface: bool) -> Vec<u8> {
     let mut by_length: BTreeMap<usize, Vec<u8>> = BTreeMap::new();
     let mut encoded = Vec::new();
     for row in rows {
@@ -90,15 +95,35 @@ fn groups_of(rows: &[Row]) -> Vec<u8> {
         codec::encode_into(&(row.names(), row), &mut encoded);
         by_length.entry(encoded.len()).or_default().extend_from_slice(&encoded);
     }
-    let mut groups = Vec::with_capacity(by_length.values().map(|rows| 16 + rows.len()).sum());
-    for (length, rows) in by_length {
-        groups.extend((length as u64).to_le_bytes());
-        groups.extend(((rows.len() / length) as u64).to_le_bytes());
-        for column in 0..length {
+    let mut contents = Vec::new();
+    if has_preface {
+        let mut preface = Vec::new();
+        put_groups(&by_length, Names::BYTES_MAX, &mut preface);
+        contents.extend((preface.len() as u64).to_le_bytes());
+        contents.extend(preface);
+    }
+    put_groups(&by_length, usize::MAX, &mut contents);
+    contents
+}
+
+fn put_groups(by_length: &BTreeMap<usize, Vec<u8>>, columns_max: usize, groups: &mut Vec<u8>) {
+    for (&length, rows) in by_length {
+        let columns = length.min(columns_max);
+        let count = rows.len() / length;
+        groups.reserve(16 + columns * count);
+        groups.extend((columns as u64).to_le_bytes());
+        groups.extend((count as u64).to_le_bytes());
+        for column in 0..columns {
             groups.extend(rows.chunks_exact(length).map(|row| row.get(column).map_or(0, |it| *it)));
         }
     }
-    groups
+}
+
+/// What is read of a block.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Wanted {
+    Names,
+    Rows,
 }
 
 /// A block that was read from its file and checked.
@@ -119,20 +144,31 @@ struct Place {
 
 impl Place {
     fn bytes(self, groups: &[u8]) -> impl Iterator<Item = u8> {
-        groups.iter().copied().skip(self.first).step_by(self.step).take(self.length)
+        (0..self.length).map(move |at| groups.get(self.first + at * self.step).map_or(0, |it| *it))
     }
 }
 
 impl ColdBlock {
     /// `None` if the file is damaged, or the block has more than `bytes_max` bytes.
     pub fn read(file: &mut dyn Input, block: u64, bytes_max: u64) -> io::Result<Option<Self>> {
+        Self::read_only(Wanted::Rows, file, block, bytes_max)
+    }
+
+    fn read_only(
+        wanted: Wanted,
+        file: &mut dyn Input,
+        block: u64,
+        bytes_max: u64,
+    ) -> io::Result<Option<Self>> {
         let mut read_at = |offset: u64, length: u64| {
-            let mut bytes = Vec::new();
+            let mut bytes =
+                Vec::with_capacity(usize::try_from(length).unwrap_or_default().min(BLOCK_BYTES));
             file.seek(SeekFrom::Start(offset))?;
             Read::take(&mut *file, length).read_to_end(&mut bytes)?;
             io::Result::Ok(bytes)
         };
-        let Ok([offset, length, sum]) = entry_of(&read_at(0, HEAD_BYTES)?, block) else {
+        let head = read_at(0, HEAD_BYTES)?;
+        let Ok([offset, length, sum]) = entry_of(&head, block) else {
             return Ok(None);
         };
         let frame = read_at(offset, length.min(bytes_max))?;
@@ -140,9 +176,18 @@ impl ColdBlock {
             return Ok(None);
         }
         let mut groups = Vec::new();
-        let decoder = zstd::Decoder::with_buffer(frame.as_slice())?;
-        let bytes = decoder.take(bytes_max + 1).read_to_end(&mut groups)?;
-        Ok(if bytes as u64 > bytes_max { None } else { Self::of(groups) })
+        let mut decoder = zstd::Decoder::with_buffer(frame.as_slice())?.take(bytes_max + 1);
+        if head.starts_with(START_WITH_PREFACES) {
+            let mut length = [0; 8];
+            decoder.read_exact(&mut length)?;
+            decoder.by_ref().take(u64::from_le_bytes(length)).read_to_end(&mut groups)?;
+            if wanted == Wanted::Names {
+                return Ok(Self::of(groups));
+            }
+            groups.clear();
+        }
+        decoder.read_to_end(&mut groups)?;
+        Ok(if decoder.limit() == 0 { None } else { Self::of(groups) })
     }
 
     fn of(groups: Vec<u8>) -> Option<Self> {
@@ -181,7 +226,9 @@ impl ColdBlock {
 
 /// Offset, length and checksum of a block's frame.
 fn entry_of(head: &[u8], block: u64) -> Result<[u64; 3], Cut> {
-    let mut fields = Fields(head.strip_prefix(START).ok_or(Cut)?);
+    let mut fields = Fields(
+        head.strip_prefix(START).or_else(|| head.strip_prefix(START_WITH_PREFACES)).ok_or(Cut)?,
+    );
     let mut entry = [HEAD_BYTES, 0, 0];
     for _ in 0..=block % COLD_GENERATION_BLOCKS {
         let [offset, length, _] = entry;
@@ -199,7 +246,11 @@ impl Shelf {
         block: u64,
     ) -> Result<ColdBlock, ArchiveSegmentError> {
         let opened = self.files().open(&self.segment_path(segment));
-        segment.read_block(&mut *opened.map_err(|error| segment.failed(error))?, block)
+        segment.read_block(
+            &mut *opened.map_err(|error| segment.failed(error))?,
+            block,
+            Wanted::Rows,
+        )
     }
 
     /// Derives the index of a loaded state's cold records from the files that its snapshot lists.
@@ -229,7 +280,7 @@ impl Shelf {
         blocks: &[u64],
     ) -> Result<Vec<Vec<Name>>, ArchiveSegmentError> {
         let names_in = &|file: &mut dyn Input, block: u64| {
-            Ok(segment.read_block(file, block)?.names().collect())
+            Ok(segment.read_block(file, block, Wanted::Names)?.names().collect())
         };
         thread::scope(|scope| {
             let mut readers = Vec::new();

@@ -151,7 +151,7 @@ fn write(writer: &mut Writer, before: &Booking, change: impl FnOnce(&mut Ledger)
     booking.payment.amount = ledger.paid();
     writer.check_outs.release(booking.id);
     let booking = Arc::new(booking);
-    writer.shared.replace_booking(&booking);
+    writer.shared.replace_booking(before, &booking);
     booking
 }
 

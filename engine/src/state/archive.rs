@@ -69,8 +69,8 @@ impl Writer {
         // Insert first: readers look in the table, then in `leaving`, and must find it.
         self.shared.leaving.insert(booking.id, Arc::clone(&booking));
         self.shared.history.forget(&booking);
-        self.shared.bookings.remove(&booking.id);
-        self.shared.lookups.set_booking(&booking, false);
+        self.shared.bookings.remove(&booking);
+        self.shared.lookups.set_money(&booking, false);
         self.bookings_count -= 1;
         self.owners.remove(booking.principal.owner(), Kept::Bookings);
         self.shared.unlist_booking(booking.principal);
@@ -81,19 +81,12 @@ impl Writer {
 
     /// Prefetches bookings that are about to be archived.
     fn prefetch_bookings(&self, bookings: &[BookingId]) {
-        let table = &self.shared.bookings;
+        let table = &self.shared.bookings.records;
         bookings.iter().for_each(|id| table.prefetch(id));
         bookings.iter().for_each(|id| table.prefetch_record(id));
         for id in bookings {
-            table.look(id, |booking| crate::prefetch::prefetch_lines::<_, 4>(Arc::as_ptr(booking)));
-        }
-        for id in bookings {
-            table.look(id, |booking| {
-                let Booking { terms, guest, payment, principal, .. } = booking.as_ref();
-                crate::prefetch::prefetch_lines::<_, 3>(Arc::as_ptr(terms));
-                crate::prefetch::prefetch(Arc::as_ptr(guest));
-                crate::prefetch::prefetch(payment.provider_reference.as_ptr());
-                self.shared.bookings_of.prefetch(&(*principal).into());
+            table.look(id, |packed| {
+                crate::prefetch::prefetch_lines::<[u8; 256], 4>(packed.values.as_ptr().cast())
             });
         }
     }

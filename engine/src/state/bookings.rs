@@ -114,7 +114,7 @@ impl Writer {
         }
         self.check_outs.release(ended.id);
         let ended = Arc::new(ended);
-        self.shared.replace_booking(&ended);
+        self.shared.replace_booking(booking, &ended);
         ended
     }
 
@@ -191,7 +191,7 @@ impl Writer {
             self.check_outs.remove(before.terms.check_out, changed.id);
             self.check_outs.add(terms.check_out, changed.id);
         }
-        self.shared.replace_booking(changed);
+        self.shared.replace_booking(before, changed);
         if terms.stay() != before.terms.stay() {
             self.shared.arrivals.remove(terms.hotel, before.terms.stay(), changed.id);
             self.shared.arrivals.add(terms.hotel, terms.stay(), changed.id);

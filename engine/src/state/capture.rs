@@ -11,6 +11,7 @@
 mod head;
 mod load;
 mod part;
+mod sales;
 
 use std::collections::BTreeMap;
 use std::hash::RandomState;
@@ -20,6 +21,7 @@ use std::sync::atomic::Ordering;
 pub(super) use head::{Head, WaitingHead};
 pub use load::{Decoded, LoadError, Loading};
 pub use part::Part;
+pub use sales::Sales;
 
 use super::cooling;
 use super::expiry;
@@ -34,6 +36,7 @@ use crate::command::Principal;
 use crate::event::Position;
 use crate::ids::{BlockId, HoldId, WaitId};
 use crate::inventory::{Rows, Word};
+use crate::rules::{Feature, Rules};
 use crate::state::closures::Closures;
 use crate::storage::{Kept, Marked, Table};
 use crate::sync::AtomicU32;
@@ -50,6 +53,7 @@ pub struct Capture {
     number: u64,
     head: Head,
     versions: Vec<(Versioned, u32)>,
+    rules: Rules,
     shared: Arc<Shared>,
     usage: Arc<Usages>,
     references: Arc<Table<Name, Reference, RandomState>>,
@@ -151,6 +155,7 @@ impl Writer {
             number,
             head,
             versions: shared.versions.named().collect(),
+            rules: shared.rules(),
             quote_versions: shared.quote_versions_now(),
             promised_at: shared.promised_at_now(),
             shared: Arc::clone(shared),
@@ -272,12 +277,10 @@ impl Capture {
         out: &mut Out<impl FnMut(Part, &[u8]) -> Result<(), E>>,
     ) -> Result<(), E> {
         rows.captured(self.number, |page| {
-            out.put_with(part, |bytes| part::encode_page(page, self.has_rules_2(), bytes))
+            out.put_with(part, |bytes| {
+                part::encode_page(page, self.rules.has(Feature::ColdRecords), bytes)
+            })
         })
-    }
-
-    fn has_rules_2(&self) -> bool {
-        self.versions.iter().any(|&(of, version)| of == Versioned::Rules && version >= 2)
     }
 
     fn write_stays<E>(
@@ -285,11 +288,19 @@ impl Capture {
         out: &mut Out<impl FnMut(Part, &[u8]) -> Result<(), E>>,
     ) -> Result<(), E> {
         let (n, shared) = (self.number, &self.shared);
-        shared.holds.captured(n, |_, hold| out.put(Part::Holds, &hold.unpack()))?;
-        shared.keys.captured(n, |key, answer| {
-            out.put_with(Part::Keys, |bytes| answer.encode(*key, self.has_rules_2(), bytes))
-        })?;
-        shared.bookings.captured(n, |_, booking| out.put(Part::Bookings, booking))?;
+        if self.rules.has(Feature::PackedFiles) {
+            self.write_sales(out)?;
+        } else {
+            shared.holds.captured(n, |_, hold| out.put(Part::Holds, &hold.unpack()))?;
+            shared.keys.captured(n, |key, answer| {
+                out.put_with(Part::Keys, |bytes| {
+                    answer.encode(*key, self.rules.has(Feature::ColdRecords), bytes)
+                })
+            })?;
+            shared.bookings.records.captured(n, |id, packed| {
+                packed.unpack(*id).iter().try_for_each(|booking| out.put(Part::Bookings, booking))
+            })?;
+        }
         shared.bookings_of.captured(n, |of, list: &Listing| {
             let first = u64::try_from(list.first()).unwrap_or(u64::MAX);
             out.list(Part::BookingsOf, &(of.principal(), first), list.entries().copied())
@@ -309,7 +320,9 @@ impl Capture {
         self.usage.captured(n, |guest, usage| out.put(Part::Usage, &(guest, usage.unpack())))?;
         self.references.captured(n, |name, known| out.put(Part::References, &(name, known)))?;
         shared.sources.captured(n, |name, seq| out.put(Part::Sources, &(name, seq)))?;
-        shared.guest_keys.captured(n, |guest, keys| out.put(Part::GuestKeys, &(guest, keys)))?;
+        shared
+            .guest_keys
+            .captured(n, |guest, keys| out.put(Part::GuestKeys, &(guest, keys.unpack())))?;
         out.list(Part::KeysByAge, &(), self.keys_by_age.iter().copied())?;
         for (night, names) in &self.references_until {
             out.list(Part::ReferencesUntil, night, names.iter().cloned())?;

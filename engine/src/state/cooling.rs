@@ -285,7 +285,13 @@ impl Writer {
                 |block: u64| cold.blocks.get(&block).map(|rows| Block::clone(rows.value()));
             let blocks = blocks_of(number).map(|it| rows_of(it).unwrap_or_default()).collect();
             let shared = Arc::clone(&self.shared);
-            self.cooling.generations.push(Generation { number, newest_ms, blocks, shared });
+            self.cooling.generations.push(Generation {
+                number,
+                newest_ms,
+                blocks,
+                rules: shared.rules(),
+                shared,
+            });
         }
         for rows in rows.chunks(COMMANDS_AHEAD) {
             let owners = rows.iter().filter_map(|row| Idempotency::owner_of(row.names().key?));

@@ -216,8 +216,8 @@ impl Writer {
         self.shared.arrivals.add(terms.hotel, terms.stay(), booking.id);
         self.check_outs.add(terms.check_out, booking.id);
         self.shared.list_booking(booking.principal, booking.id);
-        self.shared.bookings.add(booking.id, Arc::clone(booking));
-        self.shared.lookups.set_booking(booking, true);
+        self.shared.bookings.add(booking);
+        self.shared.lookups.set_money(booking, true);
     }
 
     /// Stores a guest's wrapped key, unless it is known already.
@@ -228,8 +228,8 @@ impl Writer {
                     keys.push(key.clone());
                 }
             };
-            if self.shared.guest_keys.change(&guest, keep).is_none() {
-                self.shared.guest_keys.add(guest, vec![key.clone()]);
+            if self.shared.change_guest_keys(guest, keep).is_none() {
+                self.shared.guest_keys.add(UserId(guest), vec![key.clone()].into());
             }
         }
     }

@@ -16,7 +16,6 @@ use crate::waitlist::Entry;
 
 #[derive(Debug, Default)]
 pub(crate) struct Lookups {
-    pub(super) bookings: Postings<Lookup, BookingId>,
     pub(super) unsettled: Postings<(), BookingId>,
     /// The bookings for which [`Booking::has_unpaid_change`], by the holder of their quota.
     pub(super) unpaid_changes: Postings<u128, BookingId>,
@@ -24,12 +23,6 @@ pub(crate) struct Lookups {
 }
 
 impl Lookups {
-    /// Lists a booking that enters memory, or forgets one that has left it.
-    pub(super) fn set_booking(&self, booking: &Booking, is_in: bool) {
-        Lookup::of(booking).for_each(|lookup| self.bookings.set(lookup, booking.id, is_in));
-        self.set_money(booking, is_in);
-    }
-
     /// Lists a booking by what is open of its money.
     pub(super) fn set_money(&self, booking: &Booking, is_in: bool) {
         let is_unsettled = is_in && booking.is_unsettled();
@@ -51,12 +44,8 @@ impl Lookups {
 
 impl Shared {
     /// Publishes a new version of a booking.
-    pub(crate) fn replace_booking(&self, booking: &Arc<Booking>) {
-        let before = self.bookings.insert(booking.id, Arc::clone(booking));
-        if let Some(before) = before.filter(|before| before.guest.guest != booking.guest.guest) {
-            self.lookups.bookings.set(Lookup::address(before.guest.guest), booking.id, false);
-            self.lookups.bookings.set(Lookup::address(booking.guest.guest), booking.id, true);
-        }
+    pub(crate) fn replace_booking(&self, before: &Booking, booking: &Booking) {
+        self.bookings.replace(before, booking);
         self.lookups.set_money(booking, true);
     }
 }
@@ -65,8 +54,7 @@ impl Reader {
     /// Visits the bookings of a lookup that are in memory, then those on their way to the archive.
     /// One that leaves meanwhile may come twice.
     pub fn look_up_bookings(&self, lookup: Lookup, mut visit: impl FnMut(Arc<Booking>)) {
-        let ids = self.lookups.bookings.ids(lookup, BookingId(0));
-        ids.filter_map(|id| self.booking(id)).for_each(&mut visit);
+        self.bookings.look_up(lookup).for_each(&mut visit);
         let leaving: Vec<_> = self.shared.leaving.iter().map(|it| Arc::clone(it.value())).collect();
         leaving.into_iter().filter(|it| Lookup::of(it).any(|own| own == lookup)).for_each(visit);
     }

@@ -15,7 +15,7 @@ impl Writer {
     /// Ignores ids that the guest does not have.
     pub(crate) fn destroy_guest_keys(&self, guest: u128, ids: &[u128]) {
         let ids: BTreeSet<_> = ids.iter().collect();
-        self.shared.guest_keys.change(&guest, |keys| {
+        self.shared.change_guest_keys(guest, |keys| {
             for key in keys.iter_mut().filter(|key| ids.contains(&key.key)) {
                 key.bytes = Vec::new();
             }
@@ -27,17 +27,18 @@ impl Reader {
     /// The ids of a guest's keys that are not destroyed, oldest first.
     #[must_use]
     pub fn guest_key_ids(&self, guest: u128) -> Vec<u128> {
-        let ids = |keys: &Vec<WrappedKey>| {
+        let ids = |keys: &[WrappedKey]| {
             keys.iter().filter(|key| !key.is_destroyed()).map(|key| key.key).collect()
         };
-        self.shared.guest_keys.look(&guest, ids).unwrap_or_default()
+        self.shared.look_at_guest_keys(guest, ids).unwrap_or_default()
     }
 
     /// Visits the bookings in memory, then those on their way to the archive; one that leaves
-    /// meanwhile may come twice. Keep `visit` short: the writer may wait for it.
+    /// meanwhile may come twice.
     pub fn for_each_booking(&self, mut visit: impl FnMut(&Arc<Booking>)) {
-        self.shared.bookings.for_each(|_, booking| visit(booking));
-        self.shared.leaving.iter().for_each(|booking| visit(booking.value()));
+        self.shared.bookings.iter().for_each(|(_, booking)| visit(&booking));
+        let leaving: Vec<_> = self.shared.leaving.iter().map(|it| Arc::clone(it.value())).collect();
+        leaving.iter().for_each(visit);
     }
 
     /// A principal's holds, live or ended, in no order. Reads all holds that are not cold.

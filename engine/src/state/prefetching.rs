@@ -77,7 +77,8 @@ impl Writer {
                 }
             }
             Verb::Confirm(confirm) => {
-                self.shared.bookings.prefetch(&confirm.booking);
+                self.shared.bookings.records.prefetch(&confirm.booking);
+                self.shared.guest_keys.prefetch(&UserId(confirm.guest.guest));
                 self.owners.prefetch(confirm.principal.owner());
                 self.shared.bookings_of.prefetch(&confirm.principal.into());
             }
@@ -108,7 +109,7 @@ impl Writer {
                 }
             }
             Verb::Confirm(confirm) => {
-                self.shared.bookings.prefetch_record(&confirm.booking);
+                self.shared.bookings.records.prefetch_record(&confirm.booking);
                 self.shared.bookings_of.prefetch_record(&confirm.principal.into());
             }
             _ => {}
@@ -124,7 +125,7 @@ impl Writer {
         self.shared.holds.prefetch_free(holds);
         self.usage.prefetch_free(holds);
         let bookings = count(|command| matches!(command.verb, Verb::Confirm(_)));
-        self.shared.bookings.prefetch_free(bookings);
+        self.shared.bookings.records.prefetch_free(bookings);
         self.shared.bookings_of.prefetch_free(bookings);
     }
 

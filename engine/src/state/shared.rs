@@ -8,9 +8,11 @@ use arc_swap::ArcSwap;
 use dashmap::DashMap;
 
 use super::arrivals::Arrivals;
+use super::booking_table::BookingTable;
 use super::bounds::Bounds;
 use super::cooling::ColdIndex;
 use super::directory::Directory;
+use super::guest_keys::GuestKeys;
 use super::history::History;
 use super::keys::Keys;
 use super::listing::{Booker, Listing};
@@ -22,7 +24,7 @@ use super::versions::Versions;
 use crate::admission::escrow::{Escrow, Leases};
 use crate::archive::OldRecord;
 use crate::block::Block;
-use crate::booking::{Booking, WrappedKey};
+use crate::booking::Booking;
 use crate::catalogue::{Hotel, Partner, RatePlan, RoomType, TaxProfile};
 use crate::civil::{LogTimeMs, Night};
 use crate::command::Genesis;
@@ -89,7 +91,7 @@ pub struct Shared {
     pub(crate) places: Places,
     pub(crate) summaries: Summaries,
     pub(crate) holds: Table<HoldId, Record>,
-    pub(crate) bookings: Table<BookingId, Arc<Booking>>,
+    pub(crate) bookings: BookingTable,
     pub(crate) bookings_of: Table<Booker, Listing>,
     pub(crate) arrivals: Arrivals,
     /// Archived bookings that the archive has not confirmed yet.
@@ -99,7 +101,7 @@ pub struct Shared {
     pub(crate) cold: ColdIndex,
     /// See [`Self::may_have_legacy_keys`]: the log time at which that ends, or 0 afterwards.
     pub(super) legacy_keys_until: AtomicU64,
-    pub(crate) guest_keys: Table<u128, Vec<WrappedKey>>,
+    pub(crate) guest_keys: GuestKeys,
     /// Hashed with a secret, because partners choose the names.
     pub(crate) sources: Table<(PartnerId, String), u64, RandomState>,
     pub(crate) blocks: Table<BlockId, Block>,
@@ -152,7 +154,7 @@ impl Shared {
             places: Places::default(),
             summaries: Summaries::default(),
             holds: Table::default(),
-            bookings: Table::default(),
+            bookings: BookingTable::default(),
             bookings_of: Table::default(),
             arrivals: Arrivals::default(),
             leaving: Live::default(),
@@ -428,7 +430,7 @@ impl Shared {
             [cells, rates, overlays, partners, hotels, room_types, rate_plans, &registry.records];
         let stays: [&dyn Marked; 10] = [
             holds,
-            bookings,
+            &bookings.records,
             bookings_of,
             keys,
             guest_keys,

@@ -84,6 +84,18 @@ impl<K: Eq + Hash, V, S: BuildHasher> Table<K, V, S> {
         self.find(id, |_, _| ()).is_some()
     }
 
+    pub(crate) fn place_of(&self, id: &K) -> Option<u32> {
+        self.find(id, |place, _| place)
+    }
+
+    /// The id of the record that has a place now.
+    pub(crate) fn id_at(&self, place: u32) -> Option<K>
+    where
+        K: Copy,
+    {
+        lock(self.records.get(place as usize)?).as_ref().map(|(id, _)| *id)
+    }
+
     /// Number of records. Waits for the writer's current step.
     #[must_use]
     pub fn len(&self) -> usize {
@@ -167,10 +179,15 @@ impl<K: Eq + Hash + Clone, V: Clone, S: BuildHasher> Table<K, V, S> {
 
     /// Adds a record under an id that has none.
     pub(crate) fn add(&self, id: K, value: V) {
+        self.add_at(id, value);
+    }
+
+    /// The same. Returns its place, which it keeps until it is removed.
+    pub(crate) fn add_at(&self, id: K, value: V) -> u32 {
         let mut places = lock(&self.places);
         let tag = self.tag(&id);
         let place = places.free.pop().unwrap_or(places.fresh);
-        let Some(record) = self.records.reach(place as usize) else { return };
+        let Some(record) = self.records.reach(place as usize) else { return place };
         self.aside.keep(place as usize, || None);
         // Store the record before its entry, so that a reader who finds the entry finds the record.
         *lock(record) = Some((id, value));
@@ -178,6 +195,7 @@ impl<K: Eq + Hash + Clone, V: Clone, S: BuildHasher> Table<K, V, S> {
             places.fresh += 1;
         }
         self.index.insert(&mut places.growth, tag, place);
+        place
     }
 
     /// Removes a record and returns it.

@@ -185,7 +185,7 @@ fn bookings_whose_terms_were_swapped_are_found() {
         let terms = |id| Arc::clone(&bookings.get(&id).unwrap().terms);
         let (one, two) = (terms(BookingId(602)), terms(BookingId(612)));
         for (id, terms) in [(602, two), (612, one)] {
-            bookings.change(&BookingId(id), |booking| Arc::make_mut(booking).terms = terms);
+            bookings.plant(BookingId(id), |booking| booking.terms = terms);
         }
     };
     let words = |rooms, at| format!("{rooms} sold of room type {at} {NIGHT} to {}", NIGHT.plus(1));
@@ -203,12 +203,14 @@ fn a_record_lost_from_its_table_is_found() {
     found("hold lost", lose, &named("holds", HELD, held, "no rooms"));
     found("hold lost", lose, &named("holds", "count", 5, 6));
     let sold = format!("1 sold of room type 0 {NIGHT} to {}", NIGHT.plus(1));
-    let lose = |house: &mut House| drop(house.writer.shared.bookings.remove(&SOLD));
+    let lose = |house: &mut House| {
+        house.writer.shared.bookings.remove(&house.writer.shared.bookings.get(&SOLD).unwrap())
+    };
     found("booking lost", lose, &named("bookings", SOLD, sold, "no rooms"));
     found("booking lost", lose, &named("bookings", "count", 1, 2));
     let listed = format!("{SOLD} in a list");
     found("booking lost", lose, &named("bookings", listed, "nothing", "an entry"));
-    let lose = |house: &mut House| house.writer.shared.guest_keys.change(&7, Vec::clear).unwrap();
+    let lose = |house: &mut House| house.writer.shared.change_guest_keys(7, Vec::clear).unwrap();
     let (id, key) = (format!("of {SOLD}"), format!("{:032x}", 8));
     found("guest's key lost", lose, &named("guest_keys", id, key, "not kept"));
 }
@@ -427,7 +429,7 @@ fn an_altered_part_is_named_by_its_digest() {
     let slot = row.slot(NIGHT).unwrap();
     row.store(slot, row.load(slot) + 1);
     house.writer.shared.keys.remove(&Key(1));
-    house.writer.shared.bookings.remove(&SOLD);
+    house.writer.shared.bookings.remove(&house.writer.shared.bookings.get(&SOLD).unwrap());
     assert_eq!(names(&house), ["cells", "rates", "holds", "bookings", "keys"]);
 }
 

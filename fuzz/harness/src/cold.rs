@@ -29,6 +29,7 @@ const FIXTURE: &[u8] = include_bytes!(
 /// The fixture's first block.
 const BLOCK: u64 = 1 << 62;
 const START: &[u8] = b"HFCOLD\r\n\x01\x00";
+const START_WITH_PREFACES: &[u8] = b"HFCOLD\r\n\x02\x00";
 const HEAD_BYTES: usize = START.len() + 64 * 16;
 
 fn seeds() -> Vec<Vec<u8>> {
@@ -75,8 +76,12 @@ fn check(input: &[u8]) -> bool {
 }
 
 fn check_frame(frame: &[u8]) -> bool {
+    check_frame_after(START, frame) | check_frame_after(START_WITH_PREFACES, frame)
+}
+
+fn check_frame_after(start: &[u8], frame: &[u8]) -> bool {
     let entry = [frame.len() as u64, xxh3_64_with_seed(frame, BLOCK)].map(u64::to_le_bytes);
-    let mut file = [START, entry.as_flattened()].concat();
+    let mut file = [start, entry.as_flattened()].concat();
     file.resize(HEAD_BYTES, 0);
     file.extend(frame);
     let Some(block) = read(&file) else { return false };
@@ -95,7 +100,7 @@ fn read(file: &[u8]) -> Option<ColdBlock> {
 
 /// As much of it as the file has, and the checksum that the head gives for it.
 fn first_frame(file: &[u8]) -> Option<(&[u8], u64)> {
-    let entry = file.strip_prefix(START)?;
+    let entry = file.strip_prefix(START).or_else(|| file.strip_prefix(START_WITH_PREFACES))?;
     let frames = file.get(HEAD_BYTES..).unwrap_or_default();
     let length = (number(entry, 0)? as usize).min(frames.len()).min(MIB);
     Some((&frames[..length], number(entry, 8)?))

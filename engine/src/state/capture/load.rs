@@ -4,6 +4,7 @@
 //! records that do not fit together. Returns the state only after the last record, so no reader
 //! sees half of it.
 
+mod bookings;
 mod decoded;
 mod reports;
 
@@ -15,7 +16,7 @@ use self::decoded::{Form, store_pages};
 use super::part::Part;
 use super::{Head, Name};
 use crate::block::Block;
-use crate::booking::{Booking, WrappedKey};
+
 use crate::catalogue::{Hotel, Partner, RatePlan, RoomType};
 use crate::civil::{LogTimeMs, Night};
 use crate::codec::{self, Decode, decode_first};
@@ -23,7 +24,7 @@ use crate::command::Principal;
 use crate::event::Position;
 use crate::hold::Hold;
 use crate::ids::{BlockId, BookingId, HoldId, HotelIx, PartnerId, UserId, WaitId};
-use crate::lookup::Lookup;
+
 use crate::promo::Promo;
 use crate::quote::tax;
 use crate::rates::DatedRules;
@@ -64,7 +65,7 @@ pub struct Loading {
     /// By principal; put into the table at the end.
     bookings_of: BTreeMap<Principal, List>,
     blocks_of: BTreeMap<HotelIx, Vec<BlockId>>,
-    lookups: Vec<(Lookup, BookingId)>,
+    lookups: Vec<(u32, u32)>,
 }
 
 impl State {
@@ -114,10 +115,10 @@ impl Loading {
             None if part != Part::Head => return Err(LoadError::NoHead),
             Some(Part::Head) if part == Part::Versions => {}
             Some(after) if part == Part::Versions => return Err(LoadError::Order { part, after }),
-            Some(after) if part < after || part == Part::Head => {
+            Some(after) if part.rank() < after || part == Part::Head => {
                 return Err(LoadError::Order { part, after });
             }
-            _ => self.last = Some(part),
+            _ => self.last = Some(part.rank()),
         }
         let writer = &mut self.writer;
         if before < Some(PLACED_AT) && self.last >= Some(PLACED_AT) {
@@ -134,9 +135,11 @@ impl Loading {
             }
             Form::Pages(bytes) => store_pages(&writer.shared, part, &bytes),
             Form::Holds(list) => list.into_iter().all(|hold| writer.load_hold(hold)),
-            Form::Bookings(list, lookups) => {
-                self.lookups.extend(lookups);
-                list.into_iter().all(|booking| writer.load_booking(booking))
+            Form::Bookings(list) => list.into_iter().all(|record| self.put_bookings(record)),
+            Form::GuestKeys(list) => {
+                list.into_iter()
+                    .for_each(|(guest, keys)| writer.shared.guest_keys.add(guest, keys));
+                true
             }
             Form::Keys(list) => {
                 list.into_iter().for_each(|(key, answer)| writer.shared.keys.add(key, answer));
@@ -199,6 +202,7 @@ impl Loading {
                 from.put(|((of, first), some): ((Principal, u64), Vec<BookingId>)| {
                     let first = usize::try_from(first).unwrap_or(usize::MAX);
                     let list = self.bookings_of.entry(of).or_insert_with(|| List::load(first));
+                    some.iter().for_each(|id| shared.bookings.records.prefetch(id));
                     for booking in some {
                         list.load_entry(booking, shared.bookings.contains(&booking));
                     }
@@ -236,10 +240,7 @@ impl Loading {
                 shared.sources.add(name, seq);
                 true
             }),
-            Part::GuestKeys => from.put(|(guest, keys): (u128, Vec<WrappedKey>)| {
-                shared.guest_keys.add(guest, keys);
-                true
-            }),
+
             Part::KeysByAge => from.each(|(at, key): (LogTimeMs, u128)| {
                 writer.keys.load(&mut writer.owners, at, key);
             }),
@@ -309,7 +310,7 @@ impl Loading {
         }
         writer.shared.cells.end_restore();
         writer.shared.rates.end_restore();
-        writer.shared.lookups.bookings.fill(self.lookups);
+        writer.shared.bookings.lookups.fill(self.lookups);
         writer.skip(writer.index);
         Ok((writer, self.reader))
     }
@@ -393,26 +394,6 @@ impl Writer {
         self.holds_count += 1;
         self.owners.add(hold.terms.principal.owner(), Kept::Holds);
         self.shared.holds.add(hold.terms.id, hold.into());
-        true
-    }
-
-    fn load_booking(&mut self, mut booking: Arc<Booking>) -> bool {
-        if !self.has_hotel(booking.terms.hotel) {
-            return false;
-        }
-        // Nobody else refers to it yet.
-        if let Some(booking) = Arc::get_mut(&mut booking) {
-            self.share_basis(&mut booking.terms);
-        }
-        self.bookings_count += 1;
-        self.owners.add(booking.principal.owner(), Kept::Bookings);
-        let terms = &booking.terms;
-        self.shared.arrivals.add(terms.hotel, terms.stay(), booking.id);
-        self.check_outs.add(terms.check_out, booking.id);
-        if booking.is_unsettled() {
-            self.shared.lookups.set_money(&booking, true);
-        }
-        self.shared.bookings.add(booking.id, booking);
         true
     }
 

@@ -94,6 +94,18 @@ parts! {
     ArchivedUntil = 37,
     /// What the state keeps of cold records, and those that are in no complete generation.
     Cold = 38,
+    /// In place of `Bookings`, with [`crate::Feature::PackedFiles`].
+    Sales = 39,
+}
+
+impl Part {
+    /// The part whose place in the order it has. Holds, answers and bookings may take turns.
+    pub(super) const fn rank(self) -> Self {
+        match self {
+            Self::Keys | Self::Bookings | Self::Sales => Self::Holds,
+            other => other,
+        }
+    }
 }
 
 /// Bytes before a page's bitmap.

@@ -9,7 +9,7 @@ use crate::booking::Booking;
 use crate::civil::LogTimeMs;
 use crate::codec::{self, decode_body, decode_first, encode_into};
 use crate::hold::Terms;
-use crate::ids::HoldId;
+use crate::ids::{BookingId, HoldId};
 use crate::outcome::Outcome;
 use crate::prefetch::{prefetch, prefetch_count};
 use crate::refusal::{Code, Refusal};
@@ -109,6 +109,14 @@ impl Answer {
     pub fn hold(&self) -> Option<HoldId> {
         match &self.outcome {
             Packed::Held { terms, .. } => Some(terms.id),
+            _ => None,
+        }
+    }
+
+    /// The booking that was made, if that is the answer.
+    pub fn booking(&self) -> Option<BookingId> {
+        match &self.outcome {
+            Packed::Booked(booking) => Some(booking.id),
             _ => None,
         }
     }

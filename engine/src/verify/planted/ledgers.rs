@@ -1,7 +1,5 @@
 //! Corruptions of a booking's ledger.
 
-use std::sync::Arc;
-
 use super::house::{House, SOLD};
 use super::{Named, found, named};
 use crate::booking::ledger::{Kind, Ledger, State, Step};
@@ -18,12 +16,11 @@ fn step(kind: Kind, amount: i64, of: Option<u8>) -> Step {
 fn plant(steps: Vec<Step>, more: i64) -> impl Fn(&mut House) {
     move |house: &mut House| {
         let ledger = Ledger { steps: steps.clone(), ..Ledger::new(Amount::ZERO, None) };
-        let planted = house.writer.shared.bookings.change(&SOLD, |booking| {
-            let payment = &mut Arc::make_mut(booking).payment;
+        house.writer.shared.bookings.plant(SOLD, |booking| {
+            let payment = &mut booking.payment;
             payment.amount = ledger.paid() + Amount(more);
             payment.ledger = Some(Box::new(ledger));
         });
-        planted.unwrap();
     }
 }
 

@@ -6,7 +6,7 @@ use std::io::BufReader;
 
 use holdfast_engine::booking::Booking;
 use holdfast_engine::hold::Hold;
-use holdfast_engine::state::{Decoded, LoadError, Part};
+use holdfast_engine::state::{Decoded, LoadError, Part, Sales};
 use holdfast_engine::{Reader, State, codec};
 use holdfast_snapshot::ReadError;
 
@@ -53,6 +53,10 @@ impl SnapshotTaker {
             match block.part {
                 Part::Holds => each(&block.bytes, |hold| visit(Scanned::Hold(hold)))?,
                 Part::Bookings => each(&block.bytes, |booking| visit(Scanned::Booking(booking)))?,
+                Part::Sales => Sales::scan(&block.bytes, |booking, hold| {
+                    hold.iter().try_for_each(|hold| visit(Scanned::Hold(hold)))?;
+                    visit(Scanned::Booking(booking))
+                })?,
                 Part::Head
                 | Part::Versions
                 | Part::Partners

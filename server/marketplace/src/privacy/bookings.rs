@@ -144,10 +144,7 @@ impl Privacy {
         let read = if let Some(lookups) = lookups {
             lookups.into_iter().try_for_each(|lookup| node.look_up_bookings(lookup, &mut consider))
         } else {
-            // Copied first, because the writer would wait for each decryption.
-            let mut in_memory = Vec::new();
-            self.app.reader().for_each_booking(|booking| in_memory.push(Arc::clone(booking)));
-            in_memory.into_iter().for_each(&mut consider);
+            self.app.reader().for_each_booking(|booking| consider(Arc::clone(booking)));
             node.for_each_archived(consider)
         };
         read.map_err(unreadable_archive)?;

@@ -4,17 +4,17 @@ use std::sync::Arc;
 
 use bincode::Decode;
 
+use super::bookings::Prepared;
 use super::{LoadError, Part};
-use crate::booking::Booking;
+use crate::booking::WrappedKey;
 use crate::catalogue::{Hotel, RatePlan, RoomType};
 use crate::codec::{self, decode_first};
 use crate::hold::Hold;
-use crate::ids::BookingId;
-use crate::lookup::Lookup;
+use crate::ids::UserId;
 use crate::prefetch::prefetch_lines;
 use crate::state::capture::part::decode_page;
 use crate::state::keys::{Answer, Key};
-use crate::state::{Shared, cooling};
+use crate::state::{Sales, Shared, cooling, guest_keys};
 use crate::version::Versioned;
 
 /// Successive records of one part, decoded as far as possible without the state. So parts with
@@ -35,7 +35,8 @@ pub(super) enum Form {
     Holds(Vec<Hold>),
     Cold(Vec<cooling::Record>),
     Keys(Vec<(Key, Answer)>),
-    Bookings(Vec<Arc<Booking>>, Vec<(Lookup, BookingId)>),
+    Bookings(Vec<Prepared>),
+    GuestKeys(Vec<(UserId, guest_keys::Packed)>),
     /// Decoded when they are added: they are few or cheap.
     Bytes(Vec<u8>),
 }
@@ -49,12 +50,18 @@ impl Decoded {
             Part::Cells | Part::Rates => Form::Pages(bytes),
             Part::Holds => Form::Holds(read_all(part, &bytes)?),
             Part::Keys => Form::Keys(read_each(part, &bytes, Answer::decode)?),
-            Part::Bookings => {
-                let list: Vec<Arc<Booking>> = read_all(part, &bytes)?;
-                let lookups =
-                    list.iter().flat_map(|it| Lookup::of(it).map(|by| (by, it.id))).collect();
-                Form::Bookings(list, lookups)
+            Part::Bookings | Part::Sales => {
+                let records = match part {
+                    Part::Sales => read_each(part, &bytes, codec::decode_compact)?,
+                    _ => vec![Sales::of(&read_all(part, &bytes)?)],
+                };
+                let prepared = records.into_iter().map(Prepared::of).collect::<Result<_, _>>();
+                Form::Bookings(prepared.map_err(|error| LoadError::Malformed { part, error })?)
             }
+            Part::GuestKeys => Form::GuestKeys(read_each(part, &bytes, |bytes| {
+                let ((guest, keys), read) = decode_first::<(UserId, Vec<WrappedKey>)>(bytes)?;
+                Ok(((guest, keys.into()), read))
+            })?),
             Part::Cold => Form::Cold(read_all(part, &bytes)?),
             _ => Form::Bytes(bytes),
         };
@@ -87,8 +94,12 @@ impl Form {
             }
             Self::Holds(list) => list.iter().for_each(|it| state.holds.prefetch(&it.terms.id)),
             Self::Keys(list) => list.iter().for_each(|it| state.keys.prefetch(&it.0)),
-            Self::Bookings(list, _) => list.iter().for_each(|it| state.bookings.prefetch(&it.id)),
-            Self::Hotels(_) | Self::Cold(_) | Self::Pages(_) | Self::Bytes(_) => {}
+            Self::GuestKeys(list) => list.iter().for_each(|it| state.guest_keys.prefetch(&it.0)),
+            Self::Hotels(_)
+            | Self::Bookings(_)
+            | Self::Cold(_)
+            | Self::Pages(_)
+            | Self::Bytes(_) => {}
         }
     }
 }

@@ -1,0 +1,134 @@
+//! A booking as memory and snapshots keep it: a shape that similar bookings share, and its own values.
+//!
+//! ```text
+//! shape    the encoded booking with its own values set to zero: policy, party, status, method, …
+//! values   | bytes and ids | numbers as differences from a guess | what is nearly always as guessed |
+//! ```
+//!
+//! [`visit`] lists the values once, for both directions. Any other field is in the shape, so a new one
+//! needs nothing here. **Invariant**: every booking comes out exactly as it went in, and snapshots
+//! depend on the order and the guesses of [`visit`], which therefore only grows at its end.
+
+mod values;
+
+use std::sync::Arc;
+
+use self::values::{Filling, Taking, Visitor};
+use super::{Booking, Status};
+use crate::civil::{LogTimeMs, Night};
+use crate::codec;
+use crate::command::Principal;
+use crate::hold::Terms;
+use crate::ids::BookingId;
+use crate::money::Amount;
+
+const DAY_MS: u64 = 86_400_000;
+
+/// The shape and the values of a booking. Its id is in neither.
+pub(crate) fn pack(booking: &Booking) -> (Vec<u8>, Box<[u8]>) {
+    let mut blank = Booking { id: BookingId(0), ..booking.clone() };
+    let mut taking = Taking::default();
+    visit(booking.id, &mut blank, &mut taking);
+    (codec::encode_compact(&blank), taking.finish())
+}
+
+/// Makes a decoded shape, or any booking of that shape, the booking with these values.
+pub(crate) fn fill(shape: &mut Booking, id: BookingId, values: &[u8]) {
+    shape.id = id;
+    visit(id, shape, &mut Filling(values));
+}
+
+/// Values that later ones are guessed from.
+struct Sold {
+    owner: u128,
+    check_out: Night,
+    total: Amount,
+}
+
+fn visit(id: BookingId, booking: &mut Booking, visitor: &mut impl Visitor) {
+    let guest = Arc::make_mut(&mut booking.guest);
+    let payment = &mut booking.payment;
+    let key = visitor.sealed(&mut guest.bytes);
+    visitor.wide(&mut guest.guest, 0);
+    visitor.text(&mut payment.provider_reference);
+    let created = visitor.number(&mut booking.created_ms, LogTimeMs(0));
+    let changed = visitor.number(&mut booking.changed_ms, created);
+    let terms = Arc::make_mut(&mut booking.terms);
+    let sold = visit_terms(terms, created, visitor);
+    match &mut booking.status {
+        Status::Confirmed | Status::CheckedIn => {}
+        Status::CheckedOut(departure) => {
+            visitor.number(&mut departure.at_ms, changed);
+            visitor.number(&mut departure.on, sold.check_out);
+        }
+        Status::Cancelled(ended) | Status::NoShow(ended) => {
+            visitor.number(&mut ended.at_ms, changed);
+            for amount in [&mut ended.fee, &mut ended.refund, &mut ended.owed] {
+                visitor.number(amount, Amount::ZERO);
+            }
+        }
+    }
+    let paid = visitor.number(&mut payment.amount, sold.total);
+    if let Some(ledger) = &mut payment.ledger {
+        for step in &mut ledger.steps {
+            visitor.number(&mut step.at_ms, created);
+            visitor.number(&mut step.amount, paid);
+            visitor.text(&mut step.reference);
+        }
+        visitor.number(&mut ledger.authorised, paid);
+    }
+    visitor.number(&mut terms.check_out, sold.check_out);
+    visitor.number(&mut terms.total, sold.total);
+    visitor.wide(&mut payment.intent, id.0);
+    visitor.wide(&mut guest.key, key);
+    if let Principal::Guest(owner) = &mut booking.principal {
+        visitor.wide(owner, sold.owner);
+    }
+}
+
+fn visit_terms(terms: &mut Terms, booked: LogTimeMs, visitor: &mut impl Visitor) -> Sold {
+    let mut hold = terms.id.0;
+    visitor.wide(&mut hold, 0);
+    terms.id.0 = hold;
+    // Agents and hotels have many bookings each, so they are in the shape.
+    let owner = match &mut terms.principal {
+        Principal::Guest(owner) => visitor.wide(owner, 0),
+        _ => 0,
+    };
+    visitor.number(&mut terms.hotel.0, 0);
+    visitor.number(&mut terms.created_ms, booked);
+    let booked_on = Night(u16::try_from(booked.0 / DAY_MS).unwrap_or_default());
+    let check_in = visitor.number(&mut terms.check_in, booked_on);
+    let mut sold = Sold { owner, check_out: check_in, total: Amount::ZERO };
+    for line in terms.lines.iter_mut() {
+        let room_type = visitor.number(&mut line.room_type.0, 0);
+        visitor.number(&mut line.rate_plan.0, room_type);
+        for deadline in line.deadlines.iter_mut() {
+            visitor.number(deadline, LogTimeMs(u64::from(check_in.0) * DAY_MS));
+        }
+        let quote = &mut line.quote;
+        let mut listed = Amount::ZERO;
+        quote.nightly.change(|nights| {
+            let mut before = Amount::ZERO;
+            for price in nights.prices.iter_mut() {
+                before = visitor.number(price, before);
+                listed = listed.saturating_add(before);
+            }
+        });
+        visitor.number(&mut quote.discount, Amount::ZERO);
+        let mut sum = visitor.number(&mut quote.room, listed);
+        for part in [&mut quote.service, &mut quote.vat, &mut quote.fee] {
+            sum = sum.saturating_add(visitor.number(part, Amount::ZERO));
+        }
+        let total = visitor.number(&mut quote.total, sum);
+        sold.total = sold.total.saturating_add(total.saturating_mul(line.quantity.into()));
+        sold.check_out = line.stay(check_in).check_out;
+    }
+    if let Some(links) = &mut terms.links {
+        links.client_reference.iter_mut().for_each(|text| visitor.text(text));
+        if let Some(taken) = &mut links.promo {
+            visitor.number(&mut taken.off, Amount::ZERO);
+        }
+    }
+    sold
+}

@@ -50,6 +50,8 @@ mod receipts;
 mod reminders;
 mod reports;
 mod roles;
+mod room_records;
+mod rooms;
 mod saved_searches;
 mod search;
 mod second_factor;

@@ -39,7 +39,7 @@ pub(crate) fn check(request: &stay::Change<'_>) -> Result<Changed, Refusal> {
         changed_terms(&Change { shared, hotel, terms, moment, is_legacy }, booking, wanted)?;
     let cancelling = if is_legacy { fees::legacy_cancelling } else { fees::cancelling };
     let (fee, fee_floor) = cause.changing(booking, terms.total, cancelling(booking, now, zone));
-    Ok(Changed { terms, fee_floor, fee, order: Vec::new(), is_free_upgrade: false })
+    Ok(Changed { terms, fee_floor, fee, is_free_upgrade: false })
 }
 
 impl Cause {

@@ -59,8 +59,7 @@ pub struct Changed {
     /// The new [`Booking::fee_floor`].
     pub fee_floor: Amount,
     pub fee: Fee,
-    /// The numbers of the rooms in the order of the request's lines; empty without lines.
-    pub order: Vec<u16>,
+
     /// Whether a room has moved for less than today's price.
     pub is_free_upgrade: bool,
 }
@@ -77,6 +76,18 @@ impl Change<'_> {
             self.check_rooms()
         } else {
             released::change::check(self)
+        }
+    }
+
+    /// The numbers of the rooms in the order of the request's lines, or else of the booking's. `None` before
+    /// [`Feature::Rooms`], and for some requests that are refused.
+    #[must_use]
+    pub fn order(&self) -> Option<Vec<u16>> {
+        let terms = &self.booking.terms;
+        match self.wanted.lines {
+            _ if !self.shared.has(Feature::Rooms) => None,
+            Some(_) => self.edits(&terms.numbered_rooms()).ok().map(|edits| edits.order),
+            None => Some(terms.room_order()),
         }
     }
 
@@ -101,7 +112,7 @@ impl Change<'_> {
             (self.terms_of(&priced)?, sum(priced.iter().map(|it| it.after.fee_floor)))
         };
         let is_free_upgrade = priced.iter().any(|it| it.is_free_upgrade);
-        Ok(Changed { terms, fee_floor, fee, order: edits.order, is_free_upgrade })
+        Ok(Changed { terms, fee_floor, fee, is_free_upgrade })
     }
 
     /// The booking's rooms, with what its lines leave to the booking, the hotel or the plan.

@@ -60,7 +60,10 @@ pub fn verdict(hotel: &Hotel, record: &Record, request: &Request) -> Option<(Law
         taken.extend(new.nights.iter().filter(|&(date, plan)| old.nights.get(date) != Some(plan)));
         has_min_stay |= new.nights.values().any(|plan| hotel.plan(*plan).min_stay() > 1);
         changes_running_night |= old.nights.get(&yesterday) != new.nights.get(&yesterday);
-        if request.is_guests_wish() && old.has_dates_beyond(new) && new.has_dates_beyond(old) {
+        if request.is_guests_wish()
+            && old.nights.keys().next() != new.nights.keys().next()
+            && !new.nights.is_empty()
+        {
             let room = &record.rooms[index];
             has_fixed_dates |= room.conditions.date_changes == DateChanges::WhileFree
                 && fee_due(room, hotel.world.now) > 0;

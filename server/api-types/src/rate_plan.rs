@@ -88,7 +88,7 @@ pub struct RatePlanBody {
     pub extra_adult: Option<i64>,
 }
 
-/// When a guest may move a stay to other dates. A stay can always be extended or shortened.
+/// When a guest may move a stay to other dates. Its departure can always change.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum DateChanges {

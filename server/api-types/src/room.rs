@@ -25,7 +25,8 @@ use crate::text::check_line;
 pub struct RoomView {
     /// From 1. It never changes, and is not used again.
     pub number: u16,
-    /// `cancelled` once it is given up. It then has no nights, and its total is 0.
+    /// That of the booking, by the room's own dates. A room that was given up is `cancelled`, has no
+    /// nights, and a total of 0.
     pub status: BookingStatus,
     /// The name for this room, or else the booking's guest; `null` after an erasure.
     pub guest_name: Option<String>,

@@ -227,6 +227,8 @@ mod tests {
             adults: 3,
             children_ages: vec![5; count],
             total: money(10),
+            check_in: (count > 0).then_some(night),
+            check_out: (count > 0).then_some(night),
         };
         HoldView {
             id: Shown(HoldId(2)),

@@ -26,7 +26,7 @@ pub mod rotation;
 pub mod sealed;
 mod secret;
 pub mod sessions;
-mod tally;
+pub(crate) mod tally;
 pub mod teams;
 mod totp;
 pub mod users;

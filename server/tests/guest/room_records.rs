@@ -80,7 +80,7 @@ async fn the_audit_trail_has_the_exceptions_of_staff_and_a_change_in_house_is_a_
     desk.post_once(&format!("{path}/check-in"), &json!({})).await.expect(200);
     let cheaper = json!({"agreed_total": {"amount": 100_000, "currency": "THB"}});
     desk.patch(&format!("{path}/rooms/1"), &merged(&cheaper, &overrides)).await.expect(200);
-    let changed = audited(&app, "booking.changed").await;
+    let changed = audited(&app, "booking.checked_in").await;
     assert_eq!(changed["status"], "checked_in");
     assert_eq!(changed["decision"]["override_restrictions"], true);
     assert_eq!(changed["decision"]["agreed_price"], true);

@@ -108,9 +108,7 @@ impl PublicIds {
             Event::BookingChanged(booking) => {
                 let what = match booking.status {
                     booking::Status::Confirmed => What::BookingChanged,
-                    booking::Status::CheckedIn if is_change_in_house(booking, before) => {
-                        What::BookingChanged
-                    }
+
                     booking::Status::CheckedIn => What::BookingCheckedIn,
                     booking::Status::CheckedOut(_) => What::BookingCheckedOut,
                     booking::Status::Cancelled(_) => What::BookingCancelled,
@@ -316,14 +314,6 @@ fn is_consequence(event: &Event) -> bool {
         Event::PaymentLapsed { .. } | Event::NightsRetired { .. } => true,
         _ => false,
     }
-}
-
-/// Before [`holdfast_engine::Feature::Rooms`], such a change is named like a check-in. The live state
-/// may be ahead, so the booking has to tell: only that feature stores rooms or meals.
-fn is_change_in_house(after: &booking::Booking, before: Option<&Before>) -> bool {
-    let terms = &after.terms;
-    (terms.stored_rooms().is_some() || terms.lines.iter().any(|line| line.meals.is_some()))
-        && matches!(before, Some(Before::Booking(it)) if it.status == booking::Status::CheckedIn)
 }
 
 /// The numbers of each line's rooms, unless they count from 1 in the order of the lines.

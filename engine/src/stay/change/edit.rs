@@ -23,7 +23,7 @@ pub(super) struct Edit {
 pub(super) struct Edits {
     /// All rooms by number. Those that are added have no nights yet.
     pub rooms: Vec<(Rooms, Edit)>,
-    /// See [`super::Changed::order`].
+    /// See [`Change::order`].
     pub order: Vec<u16>,
 }
 

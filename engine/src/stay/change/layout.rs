@@ -120,7 +120,13 @@ impl Change<'_> {
         let moves_past_arrival =
             old.is_some_and(|old| old.check_in < today && old.check_in != edit.stay.check_in);
         let has_other_party = edit.adults != before.adults || edit.children != before.children;
-        if moves_past_arrival || (has_other_party && edit.stay.check_out <= today) {
+        let has_other_plan = edit
+            .moves
+            .iter()
+            .any(|it| before.nights.iter().all(|own| own.rate_plan != it.rate_plan));
+        if moves_past_arrival
+            || ((has_other_party || has_other_plan) && edit.stay.check_out <= today)
+        {
             return Err(Code::BookingState.into());
         }
         DateRules::of(self.hotel, today, self.wanted.overrides).check(
@@ -186,20 +192,11 @@ impl Change<'_> {
             && rooms.cancelling(self.now) > Amount::ZERO
     }
 
-    /// Dates move if nights are added in place of others, which may have been given up earlier.
-    fn check_dates_may_move(
-        &self,
-        Layout { before, after, sources, .. }: &Layout,
-    ) -> Result<(), Code> {
-        let gives_nights = after.stay().spanning(before.stay()) != after.stay()
-            || before.retained() > Amount::ZERO;
-        let moves = gives_nights && sources.contains(&Source::Added);
-        let is_bound = self.is_guests_wish() && !self.wanted.overrides;
-        if moves && is_bound && self.has_fixed_dates(before) {
-            Err(Code::DatesFixed)
-        } else {
-            Ok(())
-        }
+    /// The arrival is what is fixed. Otherwise a guest could extend a stay, and then drop its first nights.
+    fn check_dates_may_move(&self, Layout { before, after, .. }: &Layout) -> Result<(), Code> {
+        let is_bound =
+            self.is_guests_wish() && !self.wanted.overrides && self.has_fixed_dates(before);
+        if is_bound && after.check_in != before.check_in { Err(Code::DatesFixed) } else { Ok(()) }
     }
 
     /// Another plan brings its conditions, unless the hotel wishes it. After the arrival, only its meals.

@@ -116,8 +116,10 @@ impl Change<'_> {
         let mut taken = vec![0u16; left.len()];
         let segments = rest.rooms.segments().zip(&mut claim.lines);
         for ((stay, night, _), found) in segments.filter(|(_, found)| found.is_none()) {
-            let most =
-                if stay.check_out <= self.today() { most.min(Difference::Party) } else { most };
+            // The last nights of a booking can still be followed by others.
+            let is_closed =
+                stay.check_out <= self.today() && stay.check_out < self.booking.terms.check_out;
+            let most = if is_closed { most.min(Difference::Party) } else { most };
             let open = left
                 .iter()
                 .zip(&taken)

@@ -7,9 +7,9 @@
 use holdfast_api_types::limits::OVERVIEW_NODES_MAX;
 use holdfast_api_types::limits::{IMPORT_LISTED_MAX, LIST_ITEMS_MAX, PROBLEM_ERRORS_MAX};
 use holdfast_engine::limits::{
-    AGE_BANDS_MAX, BLOCK_NIGHTS_MAX, CALENDAR_DAYS_MAX, CHILDREN_MAX, HOLD_LINES_MAX, MAX_STAY_MAX,
-    NAMED_BOOKINGS_MAX, NEAREST_MAX, OCCUPANCIES_MAX, POLICY_TIERS_MAX, PROMO_HOTELS_MAX,
-    RATE_PLANS_PER_ROOM_TYPE_MAX, ROOM_TYPES_PER_HOTEL_MAX,
+    AGE_BANDS_MAX, BLOCK_NIGHTS_MAX, BOOKING_LINES_MAX, CALENDAR_DAYS_MAX, CHILDREN_MAX,
+    HOLD_LINES_MAX, MAX_STAY_MAX, NAMED_BOOKINGS_MAX, NEAREST_MAX, OCCUPANCIES_MAX,
+    POLICY_TIERS_MAX, PROMO_HOTELS_MAX, RATE_PLANS_PER_ROOM_TYPE_MAX, ROOM_TYPES_PER_HOTEL_MAX,
 };
 use holdfast_marketplace::privacy::limits::EXPORT_ITEMS_MAX;
 use serde_json::{Map, Value, json};
@@ -72,13 +72,14 @@ const LISTS: &[(&str, usize)] = &[
     ("children_ages", CHILDREN_MAX),
     ("errors", PROBLEM_ERRORS_MAX),
     ("hotel_ids", PROMO_HOTELS_MAX),
-    ("lines", HOLD_LINES_MAX),
+    ("lines", BOOKING_LINES_MAX),
     ("nearest", NEAREST_MAX),
     ("nights", MAX_STAY_MAX as usize),
     ("occupancy", OCCUPANCIES_MAX),
     ("party", HOLD_LINES_MAX),
     ("photos", holdfast_api_types::limits::PHOTOS_PER_HOTEL_MAX),
     ("rate_plans", RATE_PLANS_PER_ROOM_TYPE_MAX),
+    ("room_numbers", u16::MAX as usize),
     ("room_types", ROOM_TYPES_PER_HOTEL_MAX),
     ("sizes", holdfast_api_types::limits::PHOTO_SIDES.len()),
     ("tiers", HOLD_LINES_MAX * POLICY_TIERS_MAX),

@@ -286,6 +286,7 @@ fn own(operation: Operation) -> &'static [Codes] {
             &["field.required", "field.unexpected", "hold.quota_exceeded", "list.too_long"],
             &["rate_plan.not_found", "room.not_found", "room_type.not_found"],
         ],
+        ResendConfirmation => &[&["auth.too_often", "booking.state", "field.missing"]],
         GiveUpRoom => &[CAUSE, TEXT, &["booking.too_large", "price.changed", "room.not_found"]],
         CancelBooking => &[CAUSE, TEXT, &["price.changed"]],
         ReportNoShow => &[CAUSE, TEXT],

@@ -46,8 +46,8 @@ struct Inner {
 /// The use cases of one principal. Each module adds its own: `app.on_behalf_of(&guest).hold(…)`.
 #[derive(Clone, Copy)]
 pub struct OnBehalfOf<'a> {
-    pub(crate) app: &'a App,
-    pub(crate) principal: &'a Principal,
+    pub app: &'a App,
+    pub principal: &'a Principal,
 }
 
 /// The result of a command.

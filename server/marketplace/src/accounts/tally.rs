@@ -3,9 +3,8 @@
 
 use holdfast_engine::civil::LogTimeMs;
 use holdfast_engine::codec::{self, Decode, Encode};
-use holdfast_engine::ids::{PartnerId, SessionId, UserId};
+use holdfast_engine::ids::{BookingId, PartnerId, SessionId, UserId};
 
-use crate::Error;
 use crate::accounts::limits::{
     LOOKUPS_PER_HOUR_MAX, MAILS_PER_HOUR_MAX, REFRESHES_PER_HOUR_MAX, REGISTRATIONS_PER_HOUR_MAX,
     TOTP_CODES_PER_HOUR_MAX,
@@ -13,6 +12,7 @@ use crate::accounts::limits::{
 use crate::accounts::lockout::seconds_until;
 use crate::accounts::{AccountError, Identity, Network};
 use crate::registry::{Row, Table, Transaction};
+use crate::{App, Error};
 
 const HOUR_MS: u64 = 3_600_000;
 
@@ -30,6 +30,7 @@ pub enum Counted {
     /// By the digest of the reference and the address together.
     LookupMails(u128),
     TotpCodes(UserId),
+    Confirmations(BookingId),
 }
 
 /// How often it has happened in the hour that began with the first time.
@@ -49,35 +50,43 @@ impl Row for Tally {
 }
 
 impl Identity {
-    /// Counts one more, or refuses it.
     pub(crate) fn count(
         &self,
         transaction: &mut Transaction<'_>,
         what: Counted,
     ) -> Result<(), Error> {
-        let most = match what {
-            Counted::Registrations(_) => REGISTRATIONS_PER_HOUR_MAX,
-            Counted::Refreshes(_) => REFRESHES_PER_HOUR_MAX,
-            Counted::ResetsEnded(_) => 1,
-            Counted::Lookups(_) => LOOKUPS_PER_HOUR_MAX,
-            Counted::TotpCodes(_) => TOTP_CODES_PER_HOUR_MAX,
-            _ => MAILS_PER_HOUR_MAX,
-        };
-        let id = self.tally_id(what);
-        let now = self.app.now_ms();
-        let tally = transaction.get(id)?.unwrap_or(Tally { count: 0, until_ms: now + HOUR_MS });
-        if tally.count >= most {
-            return Err(AccountError::TooOften {
-                most,
-                retry_after_s: seconds_until(tally.until_ms, now),
-            }
-            .into());
-        }
-        transaction.put(id, &Tally { count: tally.count + 1, ..tally });
-        Ok(())
+        count(&self.app, transaction, what)
     }
 
     pub(crate) fn tally_id(&self, what: Counted) -> u128 {
-        self.app.sealer().digest(&codec::encode(&("tally", what)))
+        id_of(&self.app, what)
     }
+}
+
+/// Counts one more, or refuses it.
+pub fn count(app: &App, transaction: &mut Transaction<'_>, what: Counted) -> Result<(), Error> {
+    let most = match what {
+        Counted::Registrations(_) => REGISTRATIONS_PER_HOUR_MAX,
+        Counted::Refreshes(_) => REFRESHES_PER_HOUR_MAX,
+        Counted::ResetsEnded(_) => 1,
+        Counted::Lookups(_) => LOOKUPS_PER_HOUR_MAX,
+        Counted::TotpCodes(_) => TOTP_CODES_PER_HOUR_MAX,
+        _ => MAILS_PER_HOUR_MAX,
+    };
+    let id = id_of(app, what);
+    let now = app.now_ms();
+    let tally = transaction.get(id)?.unwrap_or(Tally { count: 0, until_ms: now + HOUR_MS });
+    if tally.count >= most {
+        return Err(AccountError::TooOften {
+            most,
+            retry_after_s: seconds_until(tally.until_ms, now),
+        }
+        .into());
+    }
+    transaction.put(id, &Tally { count: tally.count + 1, ..tally });
+    Ok(())
+}
+
+fn id_of(app: &App, what: Counted) -> u128 {
+    app.sealer().digest(&codec::encode(&("tally", what)))
 }

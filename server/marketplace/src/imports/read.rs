@@ -141,8 +141,7 @@ impl Imports {
     ) -> Result<page::Page<(ImportId, Job)>, Error> {
         let is_own = |job: &Job| job.hotel == hotel.id && job.partner == hotel.partner;
         let own = self.app.rows::<Job>(None).filter(|(_, job)| is_own(job));
-        let own =
-            own.map(|(id, job)| (page::newest_first(job.created_ms, id), (ImportId(id), job)));
+        let own = own.map(|(id, job)| (page::newest_first(job.created_ms, id.0), (id, job)));
         Ok(page::of_ids(paging, own)?)
     }
 

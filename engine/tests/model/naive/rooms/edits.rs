@@ -190,7 +190,11 @@ impl Change<'_> {
         most: u8,
     ) {
         for ((stay, night), claimed) in room.segments().into_iter().zip(claim) {
-            let most = if stay.end <= self.today { most.min(OTHER_PARTY) } else { most };
+            let most = if stay.end <= self.today && stay.end < self.booking.hold.check_out {
+                most.min(OTHER_PARTY)
+            } else {
+                most
+            };
             let best = (0..left.len())
                 .filter(|&at| left[at].quantity > 0)
                 .map(|at| (self.difference(room, &stay, night, &left[at]), at))

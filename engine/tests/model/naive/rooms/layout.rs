@@ -111,9 +111,7 @@ impl Change<'_> {
         }
         layout.agreed_total =
             edit.agreed_total.filter(|&total| layout.is_edited() || total != room.total());
-        let gives_nights =
-            room.stay().any(|date| !edit.stay.contains(&date)) || room.retained() > 0;
-        let moves_dates = gives_nights && layout.sources.contains(&Source::Added);
+        let moves_dates = edit.stay.start != room.check_in;
         let is_bound = self.is_guests_wish && !self.wanted.overrides;
         if moves_dates && is_bound && self.has_fixed_dates(room) {
             return Err(Code::DatesFixed);
@@ -131,11 +129,13 @@ impl Change<'_> {
         let moves_out = is_added || new.end != old.end;
         let longest = if self.wanted.overrides { 365 } else { self.hotel.draft.max_stay };
         // Only guests who have overstayed the booking get a night that is over.
+        let has_other_plan =
+            edit.moves.iter().any(|(_, plan)| room.nights.iter().all(|own| own.rate_plan != *plan));
         let leaves_last = old.end == self.booking.hold.check_out;
         let first_on_sale = if leaves_last { today.min(self.model.window.0) } else { today };
         let rules = [
             (!is_added && moves_in && old.start < today, Code::BookingState),
-            (edit.party != room.party && new.end <= today, Code::BookingState),
+            ((edit.party != room.party || has_other_plan) && new.end <= today, Code::BookingState),
             (new.start >= new.end, Code::StayTooShort),
             (new.len() > old.len().max(usize::from(longest)), Code::StayTooLong),
             (moves_in && new.start < today, Code::StayInPast),

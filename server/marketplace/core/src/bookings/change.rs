@@ -80,8 +80,7 @@ impl Change<'_> {
         let currency = self.found.booking.terms.currency;
         let cause = self.by.cause(self.found, &self.draft.cause)?;
         let wanted = self.stay_request()?;
-        let needs_result = !self.by.may_enlarge(&self.found.booking.terms)
-            || (wanted.lines.is_some() && self.draft.extras.room_guests.is_some());
+        let needs_result = !self.by.may_enlarge(&self.found.booking.terms);
         let result = match self.changed(&wanted, &cause) {
             Err(error) if needs_result && self.found.check_version(self.version).is_ok() => {
                 return Err(error);
@@ -89,7 +88,7 @@ impl Change<'_> {
             // The log refuses it too, and stores that answer.
             result => result.ok(),
         };
-        let act = Act::Modify(Box::new(self.modify(wanted, result.as_ref())?));
+        let act = Act::Modify(Box::new(self.modify(wanted, &cause)?));
         let verb = app.verb(act, cause, result.map(|it| it.fee), currency)?;
         self.keep_agreed().await?;
         changed(app.submit(Command { idempotency: key, ..Command::plain(verb) }, None).await?)
@@ -123,17 +122,17 @@ impl Change<'_> {
         Ok(())
     }
 
-    fn modify(&self, wanted: StayRequest, result: Option<&Changed>) -> Result<Modify, Error> {
+    fn modify(&self, wanted: StayRequest, cause: &Cause) -> Result<Modify, Error> {
         let Self { by, found, version, draft } = *self;
         let app = by.app;
         let booking = &found.booking;
-        let order = match result.filter(|_| wanted.lines.is_some()) {
-            Some(changed) => changed.order.clone(),
-            None => {
-                booking.terms.stored_rooms().map(|_| booking.terms.room_order()).unwrap_or_default()
-            }
-        };
-        let personal = changed_personal(draft, app.personal_of(booking), &order)?;
+        let order = draft
+            .extras
+            .room_guests
+            .as_ref()
+            .and_then(|_| self.ask_engine(&wanted, cause, |change| change.order()));
+        let personal =
+            changed_personal(draft, app.personal_of(booking), &order.unwrap_or_default())?;
         personal.iter().try_for_each(|personal| by.check_personal(personal))?;
         let sealed = personal.map(|personal| app.seal(booking.id, &personal));
         let (guest, guest_key) = match sealed {
@@ -167,14 +166,15 @@ impl Change<'_> {
         Ok(Booking { version, terms: changed.terms.into(), fee_floor: changed.fee_floor, ..noted })
     }
 
-    /// What the change makes of the booking, by this node's state.
-    fn changed(&self, wanted: &StayRequest, cause: &Cause) -> Result<Changed, Error> {
-        let reader = self.by.app.reader();
-        let judged = |refusal| Error::judged(refusal, reader);
+    fn ask_engine<T>(
+        &self,
+        wanted: &StayRequest,
+        cause: &Cause,
+        ask: fn(stay::Change<'_>) -> T,
+    ) -> T {
         let Visible { booking, hotel, .. } = self.found;
-        let expected = expected_in(self.draft.expected_total.as_ref(), booking.terms.currency)?;
-        let change = stay::Change {
-            shared: reader,
+        ask(stay::Change {
+            shared: self.by.app.reader(),
             hotel,
             zone: &booking.terms.zone(hotel),
             booking,
@@ -183,13 +183,22 @@ impl Change<'_> {
             principal: self.by.acting(),
             now: self.by.app.now_ms(),
             is_legacy: false,
-        };
-        let changed = change.check().map_err(judged)?;
+        })
+    }
+
+    /// What the change makes of the booking, by this node's state.
+    fn changed(&self, wanted: &StayRequest, cause: &Cause) -> Result<Changed, Error> {
+        let reader = self.by.app.reader();
+        let judged = |refusal| Error::judged(refusal, reader);
+        let Visible { booking, hotel, .. } = self.found;
+        let expected = expected_in(self.draft.expected_total.as_ref(), booking.terms.currency)?;
+        let caller = self.by.acting();
+        let changed = self.ask_engine(wanted, cause, |change| change.check()).map_err(judged)?;
         self.by.check_enlargement(&booking.terms, &changed.terms)?;
         if let Some(unpaid) =
-            reader.unpaid_after(change.principal, booking, &changed.terms, change.now)
+            reader.unpaid_after(caller, booking, &changed.terms, self.by.app.now_ms())
         {
-            reader.check_unpaid(change.principal, hotel, unpaid).map_err(judged)?;
+            reader.check_unpaid(caller, hotel, unpaid).map_err(judged)?;
         }
         if expected.is_some_and(|expected| expected != changed.terms.total) {
             return Err(price_changed(self.by.app, &changed.terms));
@@ -236,12 +245,13 @@ fn changed_personal(
     if had_address && guest.email.is_empty() {
         return Err(address_missing());
     }
+    let names_all = order.len() <= ROOM_GUESTS_MAX && order.iter().zip(1..).all(|(a, b)| *a == b);
     let mut named = draft.extras.clone();
-    let names = named.room_guests.take_if(|_| !order.is_empty());
+    let names = named.room_guests.take_if(|_| !names_all);
     let mut extras = named.over(extras);
     if let Some(names) = names {
-        for (position, number) in order.iter().take(ROOM_GUESTS_MAX).enumerate() {
-            extras.set_name(*number, names.get(position).map_or("", String::as_str));
+        for (position, number) in order.iter().copied().take(ROOM_GUESTS_MAX).enumerate() {
+            extras.set_name(number, names.get(position).map_or("", String::as_str));
         }
     }
     if let Some(RoomDraft { number, guest_name: Some(name), .. }) = &draft.room {

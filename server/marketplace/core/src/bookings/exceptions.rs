@@ -4,6 +4,7 @@ use holdfast_api_types::cause::draft::StatedAmount;
 use holdfast_api_types::error::Error;
 use holdfast_api_types::error::permission::PermissionError;
 use holdfast_engine::Feature;
+use holdfast_engine::booking::rooms::Rooms;
 use holdfast_engine::hold::Terms;
 use holdfast_engine::money::Currency;
 
@@ -50,20 +51,24 @@ impl OnBehalfOf<'_> {
         Ok(())
     }
 
+    /// Compares room by room, because a paid room must not make up for an agreed one.
     pub(super) fn check_enlargement(self, before: &Terms, after: &Terms) -> Result<(), Error> {
-        let size = |terms: &Terms| {
-            let rooms = terms.numbered_rooms();
-            let kept = rooms.iter().filter(|it| !it.is_given_up);
-            let guests: usize = kept
-                .map(|it| (usize::from(it.adults) + it.children.len()) * it.numbers.len())
-                .sum();
-            [terms.rooms().into(), terms.room_nights(), guests as u64]
-        };
-        if self.may_enlarge(before)
-            || size(after).iter().zip(size(before)).all(|(after, before)| *after <= before)
-        {
+        if self.may_enlarge(before) {
             return Ok(());
         }
-        Err(Error::Permission(PermissionError::LimitedRole))
+        let guests = |rooms: &Rooms| usize::from(rooms.adults) + rooms.children.len();
+        let old = before.numbered_rooms();
+        let has_grown = |new: &Rooms| {
+            new.numbers.clone().any(|number| {
+                let old = old.get(old.partition_point(|it| it.numbers.end <= number));
+                old.is_none_or(|old| {
+                    new.nights.len() > old.nights.len() || guests(new) > guests(old)
+                })
+            })
+        };
+        if after.numbered_rooms().iter().any(has_grown) {
+            return Err(Error::Permission(PermissionError::LimitedRole));
+        }
+        Ok(())
     }
 }

@@ -10,6 +10,8 @@ use holdfast_engine::booking::cause::Initiator;
 use holdfast_engine::booking::rooms::Rooms;
 use holdfast_engine::booking::{Booking, Status};
 use holdfast_engine::ids::BookingId;
+use holdfast_engine::money::split;
+use holdfast_engine::stay::time_of_sale;
 use holdfast_engine::{Night, Reader};
 
 use super::change::Change;
@@ -27,7 +29,16 @@ impl App {
         let terms = &booking.terms;
         let today = self.hotel_of(terms)?.zone.night_at(self.now_ms());
         let personal = self.personal_of(booking);
-        let each = terms.numbered_rooms().into_owned().into_iter().flat_map(move |rooms| {
+        let mut all = terms.numbered_rooms().into_owned();
+        if terms.stored_rooms().is_none() {
+            // An earlier release has retained this for the booking as a whole.
+            let shares =
+                split(booking.balance().retained, &Vec::from_iter(all.iter().map(Rooms::total)));
+            for (rooms, share) in all.iter_mut().zip(shares.unwrap_or_default()) {
+                rooms.fee_floor = rooms.total().saturating_add(share);
+            }
+        }
+        let each = all.into_iter().flat_map(move |rooms| {
             rooms
                 .numbers
                 .clone()
@@ -109,7 +120,18 @@ impl OnBehalfOf<'_> {
         let booking = &found.booking;
         let show = |booking: &Booking| show_booking(self.app, &found.hotel, booking);
         let room = booking.terms.room(draft.number).ok_or(Error::NotFound(Thing::Room))?;
-        if room.is_given_up || matches!(booking.status, Status::Cancelled(_)) {
+        let terms = &booking.terms;
+        let sold_ms = time_of_sale(
+            self.app.reader(),
+            &found.hotel,
+            self.acting(),
+            terms.check_in,
+            self.app.now_ms(),
+        );
+        let has_left = found.is_active()
+            && terms.stored_rooms().is_some()
+            && room.stay().check_out <= found.hotel.zone.night_at(sold_ms);
+        if room.is_given_up || has_left || matches!(booking.status, Status::Cancelled(_)) {
             return Ok((show(booking), None));
         }
         let mut cause = draft.cause.clone();
@@ -128,7 +150,9 @@ impl OnBehalfOf<'_> {
                 fee.amount = others.fold(fee.amount, |sum, it| sum.saturating_add(it.retained()));
             }
             let version = version.or(Some(booking.version));
-            return Box::pin(self.request_cancellation(id, version, &cause, draft.dry_run)).await;
+            let (view, done) =
+                Box::pin(self.request_cancellation(id, version, &cause, draft.dry_run)).await?;
+            return Ok((BookingView { dry_run: draft.dry_run, ..view }, done));
         }
         let currency = booking.terms.currency;
         let wanted = ChangeDraft {

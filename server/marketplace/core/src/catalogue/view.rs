@@ -9,6 +9,7 @@ use holdfast_api_types::organisation::PartnerView;
 use holdfast_api_types::promo::{Discount, PromoStatus, PromoView, TallyView};
 use holdfast_api_types::rate_plan::{RatePlanBody, RatePlanView};
 use holdfast_api_types::text::Text;
+use holdfast_engine::Feature;
 use holdfast_engine::Night;
 use holdfast_engine::block::Block;
 use holdfast_engine::catalogue::{Hotel, RatePlan, RatePlanDraft};
@@ -50,7 +51,12 @@ impl App {
     /// The body that would create this plan, without its code.
     pub fn rate_plan_body(&self, draft: &RatePlanDraft) -> RatePlanBody {
         let parent = draft.derived_from.and_then(|it| self.reader().rate_plan(it.parent));
-        RatePlanBody::of(draft, parent.map(|parent| parent.id.to_string()))
+        let body = RatePlanBody::of(draft, parent.map(|parent| parent.id.to_string()));
+        // Until then, it may be sent back to a node that does not know the field.
+        RatePlanBody {
+            date_changes: body.date_changes.filter(|_| self.reader().has(Feature::Rooms)),
+            ..body
+        }
     }
 
     pub fn block_view(&self, hotel: &Hotel, block: &Block) -> BlockView {

@@ -40,7 +40,7 @@ pub struct Summary<'a> {
     pub stay: Stay,
     pub rooms: Vec<Room>,
     /// The numbers of the rooms in the order of the lines, once they are held.
-    numbers: Option<Vec<u16>>,
+    pub numbers: Option<Vec<u16>>,
 }
 
 /// One line of a stay, in words.

@@ -80,7 +80,8 @@ impl<'a> Item<'a> {
         };
         let offer =
             offer.map(|it| (it.terms.id.to_string(), instant::local(it.expires_ms, &hotel.zone)));
-        let summary = Summary { ctx, hotel, stay: record.wish.stay, rooms: rooms.collect() };
+        let summary =
+            Summary { ctx, hotel, stay: record.wish.stay, rooms: rooms.collect(), numbers: None };
         Ok(Self { entry, summary, is_open: record.is_open(), offer })
     }
 

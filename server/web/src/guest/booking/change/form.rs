@@ -52,7 +52,7 @@ impl ChangeForm {
     ) -> Option<Self> {
         let by = ctx.state.on_behalf_of(caller);
         let terms = &found.booking.terms;
-        let options = by.change_options(found, room)?;
+        let mut options = by.change_options(found, room)?;
         let gives_up = ctx.param("/gives_up").is_some();
         if gives_up && by.room_cancellation(found, room?)? != RoomCancellation::Alone {
             return None;
@@ -87,6 +87,7 @@ impl ChangeForm {
             adds.then(|| ("/adds".to_owned(), true.to_string())),
         ];
         let can_shift = options.can_move_arrival && !has_fixed_dates;
+        options.can_move_arrival &= can_shift || by.may_override();
         Some(Self {
             title: match number {
                 Some(number) if gives_up => ctx.t("Cancel room {0}").with(number),

@@ -92,7 +92,7 @@ impl Served {
         let (mut writer, reader) = load(&captured).unwrap();
         for block in writer.generations().numbers().flat_map(blocks_of) {
             let names = self.files[&block].iter().flat_map(|row| row.names().each());
-            assert!(writer.index_cold_block(block, names));
+            assert!(writer.index_cold_blocks(&[(block, names.collect())], 0));
         }
         assert_eq!(writer.digest(), self.world.writer.digest());
         assert!(findings(&writer).is_empty(), "{:?}", findings(&writer));

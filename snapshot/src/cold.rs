@@ -256,44 +256,46 @@ impl Shelf {
     /// Derives the index of a loaded state's cold records from the files that its snapshot lists.
     pub(crate) fn index_cold(
         &self,
-        writer: &mut StateWriter,
+        writer: &StateWriter,
         listed: &[ArchiveSegment],
     ) -> Result<(), ArchiveSegmentError> {
-        for generation in writer.generations().numbers() {
-            let segment = listed.iter().find(|it| it.generation() == Some(generation));
-            let unlisted = || ArchiveSegmentError::Damaged { name: format!("{generation:016x}") };
-            let segment = segment.ok_or_else(unlisted)?;
-            let blocks = Vec::from_iter(blocks_of(generation));
-            for (block, names) in blocks.iter().zip(self.read_names(segment, &blocks)?) {
-                if !writer.index_cold_block(*block, names.into_iter()) {
-                    return Err(segment.damaged());
+        let generations = Vec::from_iter(writer.generations().numbers());
+        let mut left = generations.len();
+        for some in generations.chunks(2 * load::threads()) {
+            thread::scope(|scope| {
+                let mut readers = Vec::new();
+                for &generation in some {
+                    let segment = listed.iter().find(|it| it.generation() == Some(generation));
+                    let unlisted =
+                        || ArchiveSegmentError::Damaged { name: format!("{generation:016x}") };
+                    let segment = segment.ok_or_else(unlisted)?;
+                    let opened = self.files().open(&self.segment_path(segment));
+                    let mut file = opened.map_err(|error| segment.failed(error))?;
+                    left -= 1;
+                    readers.push(scope.spawn(move || {
+                        let names_in = |block| {
+                            Ok((
+                                block,
+                                segment
+                                    .read_block(&mut *file, block, Wanted::Names)?
+                                    .names()
+                                    .collect(),
+                            ))
+                        };
+                        let blocks =
+                            blocks_of(generation).map(names_in).collect::<Result<Vec<_>, _>>()?;
+                        writer
+                            .index_cold_blocks(&blocks, left)
+                            .then_some(())
+                            .ok_or_else(|| segment.damaged())
+                    }));
                 }
-            }
+                readers.into_iter().try_for_each(|reader| {
+                    reader.join().unwrap_or_else(|panic| resume_unwind(panic))
+                })
+            })?;
         }
         Ok(())
-    }
-
-    /// The names in each of these blocks, which all processors unpack.
-    fn read_names(
-        &self,
-        segment: &ArchiveSegment,
-        blocks: &[u64],
-    ) -> Result<Vec<Vec<Name>>, ArchiveSegmentError> {
-        let names_in = &|file: &mut dyn Input, block: u64| {
-            Ok(segment.read_block(file, block, Wanted::Names)?.names().collect())
-        };
-        thread::scope(|scope| {
-            let mut readers = Vec::new();
-            for some in blocks.chunks(blocks.len().div_ceil(load::threads())) {
-                let opened = self.files().open(&self.segment_path(segment));
-                let mut file = opened.map_err(|error| segment.failed(error))?;
-                readers.push(scope.spawn(move || {
-                    Vec::from_iter(some.iter().map(|block| names_in(&mut *file, *block)))
-                }));
-            }
-            let read = readers.into_iter().map(thread::ScopedJoinHandle::join);
-            read.flat_map(|names| names.unwrap_or_else(|panic| resume_unwind(panic))).collect()
-        })
     }
 
     /// Removes the files of forgotten generations, damaged ones too, except those that a snapshot

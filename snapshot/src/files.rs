@@ -131,8 +131,8 @@ impl dyn Files {
 
     /// The same, for a build with these versions instead of its own.
     pub fn load_able(&'static self, path: &Path, able: &Able) -> Result<Loaded, LoadError> {
-        let mut loaded = load::load_from(read::open(self, path)?, able.clone())?;
-        Shelf::around(self, path).index_cold(&mut loaded.writer, &loaded.meta.segments)?;
+        let loaded = load::load_from(read::open(self, path)?, able.clone())?;
+        Shelf::around(self, path).index_cold(&loaded.writer, &loaded.meta.segments)?;
         Ok(loaded)
     }
 

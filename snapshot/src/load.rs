@@ -74,7 +74,9 @@ pub fn load_from<R: Read + Send>(mut reader: Reader<R>, able: Able) -> Result<Lo
         Ok::<_, LoadError>((summary?, loading?))
     })?;
     let (loading, archived, feed) = loading;
-    let (writer, reader) = loading.finish()?;
+    let (writer, reader) = loading.finish_with(|tasks| {
+        thread::scope(|scope| tasks.into_iter().for_each(|task| drop(scope.spawn(task))));
+    })?;
     let (index, found) = (meta.index, reader.applied_index());
     if index != found {
         return Err(LoadError::AnotherIndex { index, found });

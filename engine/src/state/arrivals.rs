@@ -6,6 +6,7 @@
 //! its current dates, and there are no others. No call moves more than `ARRIVALS_NEW_MAX` entries.
 //! Derived; not in any digest.
 
+use std::cmp::Ordering;
 use std::collections::BTreeMap;
 use std::ops::Bound;
 
@@ -54,10 +55,23 @@ impl Dates {
 
 /// The sort key of a booking: check-in, then id, as big-endian bytes. It takes 18 bytes; a pair of
 /// the two types would take 32.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
 struct Place {
     check_in: [u8; 2],
     id: [u8; 16],
+}
+
+/// As numbers, which is faster than byte by byte.
+impl Ord for Place {
+    fn cmp(&self, other: &Self) -> Ordering {
+        (self.check_in(), self.id()).cmp(&(other.check_in(), other.id()))
+    }
+}
+
+impl PartialOrd for Place {
+    fn partial_cmp(&self, other: &Self) -> Option<Ordering> {
+        Some(self.cmp(other))
+    }
 }
 
 impl Place {
@@ -89,6 +103,10 @@ impl House {
             self.new.sort_unstable();
             self.sorted.extend(self.new.drain(..));
         }
+        self.push(place, check_out);
+    }
+
+    fn push(&mut self, place: Place, check_out: Night) {
         self.new.push((place, check_out));
         self.longest = self.longest.max(check_out.0.saturating_sub(place.check_in().0));
     }
@@ -152,6 +170,19 @@ impl Arrivals {
     pub(crate) fn add(&self, hotel: HotelIx, stay: Stay, id: BookingId) {
         if let Some(house) = self.0.reach(hotel.at()) {
             lock(house).add(Place::of(stay.check_in, id), stay.check_out);
+        }
+    }
+
+    /// The same while a state is loaded. [`Self::sort_loaded`] must follow.
+    pub(crate) fn load(&self, hotel: HotelIx, stay: Stay, id: BookingId) {
+        if let Some(house) = self.0.reach(hotel.at()) {
+            lock(house).push(Place::of(stay.check_in, id), stay.check_out);
+        }
+    }
+
+    pub(crate) fn sort_loaded(&self, hotels: u32) {
+        for mut house in (0..hotels).filter_map(|at| self.0.get(at as usize)).map(lock) {
+            house.sorted = std::mem::take(&mut house.new).into_iter().collect();
         }
     }
 

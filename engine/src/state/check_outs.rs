@@ -12,6 +12,7 @@ use std::collections::BTreeMap;
 
 use crate::civil::Night;
 use crate::ids::BookingId;
+use crate::storage::growth;
 
 /// Bits of the hash that select a booking's part of a night.
 const PART_BITS: u32 = 6;
@@ -54,6 +55,7 @@ impl Bookings {
     fn distribute(&mut self) {
         for id in self.new.drain(..) {
             if let Some(ids) = self.parts.get_mut(part_of(id)) {
+                ids.reserve_exact(growth(ids.len(), ids.capacity()));
                 ids.push(id);
             }
         }

@@ -5,6 +5,8 @@
 //! its bookings is in memory, positions do not change during that time, and no call drops more than
 //! [`GAPS_DROPPED_MAX`] gaps.
 
+use super::booking_table::BookingTable;
+use super::prefetching::COMMANDS_AHEAD;
 use super::shared::Shared;
 use crate::command::Principal;
 use crate::ids::{BookingId, PartnerId, UserId};
@@ -137,13 +139,17 @@ impl List {
         Self { first, ..Self::default() }
     }
 
-    /// Adds the next entry while a state is loaded. Its booking may have left memory.
-    pub(super) fn load_entry(&mut self, booking: BookingId, is_live: bool) {
-        self.push(booking);
-        self.live -= usize::from(!is_live);
+    /// Counts the bookings of a loaded list that have not left memory.
+    pub(super) fn count_live(&mut self, bookings: &BookingTable) {
+        let mut later = self.entries.iter().skip(COMMANDS_AHEAD);
+        let is_live = |id: &&BookingId| {
+            later.next().inspect(|id| bookings.records.prefetch(id));
+            bookings.contains(id)
+        };
+        self.live = self.entries.iter().filter(is_live).count();
     }
 
-    fn push(&mut self, booking: BookingId) {
+    pub(super) fn push(&mut self, booking: BookingId) {
         self.entries.push(booking);
         self.live += 1;
     }

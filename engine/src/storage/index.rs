@@ -24,6 +24,8 @@ const SPLIT_ABOVE: (usize, usize) = (7, 2);
 
 /// How many splits ahead their buckets are prefetched.
 const SPLITS_AHEAD: usize = 3;
+/// The same for the entries of [`Index::fill`].
+const FILL_AHEAD: usize = 16;
 
 /// Tag in the upper half, place plus one in the lower; 0 if empty.
 type Entry = u64;
@@ -218,6 +220,17 @@ impl Index {
             self.split(growth, buckets);
         }
         true
+    }
+
+    /// Fills an empty index without a split. Each tag's position is its place.
+    pub fn fill(&self, growth: &mut Growth, tags: &[u32]) {
+        debug_assert_eq!(growth.entries, 0, "the entries would be in the wrong buckets");
+        let needed = (tags.len() * SPLIT_ABOVE.1).div_ceil(SPLIT_ABOVE.0);
+        self.publish(u32::try_from(needed).unwrap_or(u32::MAX / 2).max(BUCKETS_MIN));
+        for (place, tag) in (0..).zip(tags) {
+            tags.get(place as usize + FILL_AHEAD).inspect(|later| self.prefetch(**later));
+            self.insert(growth, *tag, place);
+        }
     }
 
     /// Removes an entry; its overflow bucket stays until its chain is split. Writer only.

@@ -26,8 +26,7 @@ impl<K: Ord + Copy, I: Ord + Copy> Postings<K, I> {
     }
 
     /// Replaces all entries, much faster than [`Self::set`] adds them.
-    pub fn fill(&self, mut entries: Vec<(K, I)>) {
-        entries.sort_unstable();
+    pub fn fill(&self, entries: Vec<(K, I)>) {
         *lock(&self.0) = entries.into_iter().collect();
     }
 

@@ -33,6 +33,8 @@ struct Places {
     free: Queue<u32>,
     /// Places from here on were never used.
     fresh: u32,
+    /// The tags of the records that [`Table::load`] has added.
+    unindexed: Vec<u32>,
 }
 
 impl<K, V, S: Default> Default for Table<K, V, S> {
@@ -196,6 +198,25 @@ impl<K: Eq + Hash + Clone, V: Clone, S: BuildHasher> Table<K, V, S> {
         }
         self.index.insert(&mut places.growth, tag, place);
         place
+    }
+
+    /// Adds a record to a table that is being loaded, and returns its place. None is found until
+    /// [`Self::index_loaded`], which is much faster than indexing each.
+    pub(crate) fn load(&self, id: K, value: V) -> u32 {
+        let mut places = lock(&self.places);
+        let place = places.fresh;
+        if let Some(record) = self.records.reach(place as usize) {
+            places.unindexed.push(self.tag(&id));
+            *lock(record) = Some((id, value));
+            places.fresh += 1;
+        }
+        place
+    }
+
+    pub(crate) fn index_loaded(&self) {
+        let mut places = lock(&self.places);
+        let tags = std::mem::take(&mut places.unindexed);
+        self.index.fill(&mut places.growth, &tags);
     }
 
     /// Removes a record and returns it.

@@ -63,6 +63,7 @@ pub fn verdict(hotel: &Hotel, record: &Record, request: &Request) -> Option<(Law
         if request.is_guests_wish()
             && old.nights.keys().next() != new.nights.keys().next()
             && !new.nights.is_empty()
+            && !old.nights.is_empty()
         {
             let room = &record.rooms[index];
             has_fixed_dates |= room.conditions.date_changes == DateChanges::WhileFree

@@ -63,6 +63,10 @@ pub fn run(setup: &Setup<'_>, group: &str) -> anyhow::Result<()> {
             bytes / size.0.max(size.1)
         );
         row("memory after the restart and these requests", &megabytes(bytes as f64), &each);
+        if let Some(other) = setup.builds.beside.as_deref().filter(|_| size.1 > 0) {
+            compare_alone(node, other, size, setup)?;
+            continue;
+        }
         if (bytes >> 20) as u64 * 5 / 4 < available_mib() {
             with_learners(&node, 1, setup.scratch, |learners| {
                 row("a new node", &short(learners[0].started_in), "");
@@ -110,6 +114,7 @@ fn snapshot_and_restart(mut node: Node) -> anyhow::Result<Node> {
     }
     let [restart] = medians(&rounds);
     row("restart", &format!("{restart:.2} s"), &format!("{:.2?}", rounds.as_flattened()));
+    node.started_in = Duration::from_secs_f64(restart);
     until_idle(node.child.id());
     Ok(node)
 }
@@ -152,6 +157,24 @@ fn compare(mut node: Node, released: Node) -> anyhow::Result<Node> {
     // That release sheds a lone client who searches the whole country.
     time_requests(&node, &Requests::of(&released)?, WITH_TARGET, 1.0)?;
     Ok(node)
+}
+
+/// Measures another build after this one, because there may be no memory for both.
+fn compare_alone(node: Node, other: &Path, size: Size, setup: &Setup<'_>) -> anyhow::Result<()> {
+    let own = node.started_in;
+    let dirs = [node.dir.clone(), node.dir.with_extension("beside")];
+    drop(node);
+    println!("   the same with {}", other.display());
+    let before = snapshot_and_restart(loaded(Some(other), &dirs[1], size)?)?.started_in;
+    row(
+        "restart of the first build ÷ this one",
+        &format!("{:.2} x", own.div_duration_f64(before)),
+        "",
+    );
+    Ok(dirs
+        .iter()
+        .filter(|_| setup.builds.kept_data.is_none())
+        .try_for_each(std::fs::remove_dir_all)?)
 }
 
 fn with_learners(

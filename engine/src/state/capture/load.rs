@@ -138,7 +138,7 @@ impl Loading {
             Form::Bookings(list) => list.into_iter().all(|record| self.put_bookings(record)),
             Form::GuestKeys(list) => {
                 list.into_iter()
-                    .for_each(|(guest, keys)| writer.shared.guest_keys.add(guest, keys));
+                    .for_each(|(guest, keys)| _ = writer.shared.guest_keys.load(guest, keys));
                 true
             }
             Form::Keys(list) => {
@@ -202,10 +202,7 @@ impl Loading {
                 from.put(|((of, first), some): ((Principal, u64), Vec<BookingId>)| {
                     let first = usize::try_from(first).unwrap_or(usize::MAX);
                     let list = self.bookings_of.entry(of).or_insert_with(|| List::load(first));
-                    some.iter().for_each(|id| shared.bookings.records.prefetch(id));
-                    for booking in some {
-                        list.load_entry(booking, shared.bookings.contains(&booking));
-                    }
+                    some.into_iter().for_each(|booking| list.push(booking));
                     true
                 })
             }
@@ -293,14 +290,40 @@ impl Loading {
 
     /// Returns the state, after the last record.
     pub fn finish(self) -> Result<(Writer, Reader), LoadError> {
+        self.finish_with(|tasks| tasks.into_iter().for_each(|task| task()))
+    }
+
+    /// The same for a caller with threads. `run` must complete the tasks, which build the large indexes.
+    pub fn finish_with(
+        self,
+        run: impl FnOnce(Vec<Box<dyn FnOnce() + Send + '_>>),
+    ) -> Result<(Writer, Reader), LoadError> {
         if self.last.is_none() {
             return Err(LoadError::NoHead);
         }
         let mut writer = self.writer;
         writer.retiring = self.retiring.map(Into::into);
-        for (of, list) in self.bookings_of {
-            writer.shared.bookings_of.add(of.into(), list.into());
-        }
+        let shared = &self.reader;
+        let by_id_and_principal = || {
+            shared.bookings.records.index_loaded();
+            for (of, mut list) in self.bookings_of {
+                list.count_live(&shared.bookings);
+                shared.bookings_of.load(of.into(), list.into());
+            }
+            shared.bookings_of.index_loaded();
+        };
+        let by_lookup = || {
+            let mut lookups = self.lookups;
+            // As one number, which is several times faster than as a pair.
+            lookups.sort_unstable_by_key(|&(tag, place)| u64::from(tag) << 32 | u64::from(place));
+            shared.bookings.lookups.fill(lookups);
+        };
+        run(vec![
+            Box::new(by_id_and_principal),
+            Box::new(by_lookup),
+            Box::new(|| shared.arrivals.sort_loaded(shared.hotels.len())),
+            Box::new(|| shared.guest_keys.index_loaded()),
+        ]);
         for (hotel, list) in self.blocks_of {
             writer.shared.blocks_of.add(hotel, list);
         }
@@ -310,7 +333,7 @@ impl Loading {
         }
         writer.shared.cells.end_restore();
         writer.shared.rates.end_restore();
-        writer.shared.bookings.lookups.fill(self.lookups);
+
         writer.skip(writer.index);
         Ok((writer, self.reader))
     }

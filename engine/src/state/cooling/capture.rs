@@ -99,14 +99,24 @@ impl Writer {
         }
     }
 
-    /// Adds the names of a block from a file to the index of a loaded state, which must get every
-    /// block of its [`Self::generations`] before it is used. False if the state expects other
-    /// names.
-    pub fn index_cold_block(&mut self, block: u64, names: impl Iterator<Item = Name>) -> bool {
-        let blocks = self.cooling.lane(Lane::of_block(block));
-        // The oldest generation may begin with forgotten blocks.
-        let Some(at) = block.checked_sub(blocks.first) else { return true };
-        let summary = usize::try_from(at).ok().and_then(|at| blocks.summaries.get(at));
-        summary.is_some_and(|summary| summary.digest == self.shared.cold.add(block, names))
+    /// Adds the names in the blocks of a file to the index of a loaded state, which must get every block of
+    /// its [`Self::generations`] before it is used. `more` files follow. False if the state expects other
+    /// names. Several threads may call it at once.
+    pub fn index_cold_blocks(&self, blocks: &[(u64, Vec<Name>)], more: usize) -> bool {
+        let mut digests = Vec::with_capacity(blocks.iter().map(|(_, names)| names.len()).sum());
+        for (block, names) in blocks {
+            let lane = self.cooling.lane(Lane::of_block(*block));
+            // The oldest generation may begin with forgotten blocks.
+            let Some(at) = block.checked_sub(lane.first) else { continue };
+            let summary = usize::try_from(at).ok().and_then(|at| lane.summaries.get(at));
+            digests.extend(names.iter().map(|name| (name.digest(), *block)));
+            let sum =
+                digests.iter().rev().take(names.len()).map(|it| it.0).fold(0, u128::wrapping_add);
+            if summary.is_none_or(|summary| summary.digest != sum) {
+                return false;
+            }
+        }
+        self.shared.cold.load(digests.into_iter(), more);
+        true
     }
 }

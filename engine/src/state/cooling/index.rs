@@ -20,6 +20,8 @@ const FULL: (usize, usize) = (5, 6);
 const REBUILT: (usize, usize) = (7, 10);
 /// Names whose slots are prefetched together.
 const AHEAD: usize = 32;
+/// While it is loaded, a part grows at most by this factor at once.
+const LOAD_GROWTH: usize = 16;
 
 /// What readers see of the cold records.
 pub(crate) struct ColdIndex {
@@ -142,6 +144,36 @@ impl ColdIndex {
             }
         }
         digests.into_iter().fold(0, u128::wrapping_add)
+    }
+
+    /// Adds the digests of many names with their blocks, part by part. A part that must grow makes room for
+    /// `more` calls like this one, but for no more than a few times what it has.
+    pub(super) fn load(&self, names: impl Iterator<Item = (u128, u64)>, more: usize) {
+        let parts = self.parts.get_or_init(|| (0..PARTS).map(|_| Mutex::default()).collect());
+        let firsts = self.firsts();
+        let mut by_part = Vec::from_iter((0..PARTS).map(|_| Vec::with_capacity(2 * AHEAD)));
+        let mut count = 0;
+        for (digest, block) in names {
+            let (part, mark) = split(digest);
+            if let Some(slots) = by_part.get_mut(part) {
+                slots.push(Slot { mark, tag: tag_of(block) });
+                count += 1;
+            }
+        }
+        for (part, slots) in parts.iter().zip(by_part) {
+            let mut part = lock(part);
+            let needed = part.taken + slots.len();
+            if needed * FULL.1 > part.slots.len() * FULL.0 {
+                part.rebuild(
+                    slots.len() + (more * count / PARTS).min(LOAD_GROWTH * needed),
+                    firsts,
+                );
+            }
+            slots.iter().for_each(|slot| {
+                prefetch_lines::<Slot, 1>(part.slots.as_ptr().wrapping_add(part.home_of(slot.mark)))
+            });
+            slots.into_iter().for_each(|slot| part.add(slot, firsts));
+        }
     }
 
     /// Frees its memory. For when every block is forgotten.

@@ -130,7 +130,7 @@ fn facts_of(operation: Operation, described: &Value, schemas: &Map<String, Value
         ),
         spoken: SPOKEN.contains(&operation),
         // Objects with a version have an `ETag`; so do replies that public caches may keep.
-        tagged: versioned || PUBLIC.contains(&operation),
+        tagged: versioned || operation == Operation::ListRooms || PUBLIC.contains(&operation),
         live: [EVENT_STREAM, NDJSON].iter().any(|media| content.get(media).is_some()),
     }
 }

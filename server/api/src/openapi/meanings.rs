@@ -36,7 +36,7 @@ use serde_json::{Value, json};
 /// For the example of each body with a key: the first 64 bits of the digest of its meaning.
 const KNOWN: &[(&str, u64)] = &[
     ("patch /v1/bookings/{id}", 0xfc9c_67ae_0ec0_7591),
-    ("patch /v1/bookings/{id}/rooms/{number}", 0),
+    ("patch /v1/bookings/{id}/rooms/{number}", 0x771c_dec4_22a1_b604),
     ("post /v1/admin/additions/{id}/take-down", 0xce57_1d46_2a59_79be),
     ("post /v1/admin/agent-keys", 0xcf84_494e_ec3c_64eb),
     ("post /v1/admin/changes/{id}/return", 0x1627_db8f_7ff4_8ffe),

@@ -11,9 +11,11 @@ use holdfast_server::demo::load::{Clients, LANES, load};
 use holdfast_server::demo::{Demo, NIGHTS_DEFAULT, Settings};
 
 use super::node::Node;
+use crate::cpu_time::CpuTime;
 use crate::figures::targets::batches::callers;
 use crate::figures::targets::catalogue::{Catalogue, Size};
 use crate::peers::Work;
+use crate::report::row;
 use crate::rounds::until_idle;
 
 pub fn hotels(node: &Node, hotels: usize) -> anyhow::Result<()> {
@@ -49,18 +51,26 @@ pub fn bookings(node: &Node, bookings: usize) -> anyhow::Result<()> {
     let partner = node.token(Role::Partner, &name)?;
     let admin = node.token(Role::Admin, &name)?;
     let catalogue = Arc::new(Catalogue::load(node.child.address, &partner, &admin, Size::FULL)?);
+    let before = CpuTime::of(node.child.id());
+    let mut made = 0;
     while let lacking @ 1.0.. = lacking()? {
         let client = holdfast_sdk::Client::builder([format!("http://{}", node.child.address)]);
         let client = client.token(node.token(Role::Agent, &format!("agent-{lacking}"))?);
         let time = Duration::from_secs_f64((lacking / 200_000.0).clamp(0.01, 10.0));
-        callers(
+        made += callers(
             client.minimal_replies(true).build()?,
             &catalogue,
             Work::Book,
             lacking as u64,
             time,
-        )?;
+        )?
+        .count;
         until_idle(node.child.id());
     }
+    row(
+        "bookings made",
+        &made.to_string(),
+        &CpuTime::of(node.child.id()).since(&before).each(made),
+    );
     Ok(())
 }

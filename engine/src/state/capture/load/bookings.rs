@@ -62,7 +62,7 @@ impl Loading {
         let shared = &*self.reader;
         let table = &shared.bookings;
         let shapes: Vec<_> = record.shapes.iter().map(|shape| table.share(shape)).collect();
-        record.sales.iter().for_each(|sale| table.records.prefetch(&sale.id));
+
         for (sale, entry) in record.sales.into_iter().zip(entries) {
             let Some(shape) = shapes.get(sale.shape).filter(|_| writer.has_hotel(entry.hotel))
             else {
@@ -70,10 +70,10 @@ impl Loading {
             };
             writer.bookings_count += 1;
             writer.owners.add(entry.owner, Kept::Bookings);
-            shared.arrivals.add(entry.hotel, entry.stay, sale.id);
+            shared.arrivals.load(entry.hotel, entry.stay, sale.id);
             writer.check_outs.add(entry.stay.check_out, sale.id);
             let place =
-                table.records.add_at(sale.id, Packed { shape: shape.clone(), values: sale.values });
+                table.records.load(sale.id, Packed { shape: shape.clone(), values: sale.values });
             self.lookups.extend(entry.tags.iter().map(|tag| (*tag, place)));
         }
         unsettled.iter().for_each(|booking| shared.lookups.set_money(booking, true));

@@ -94,9 +94,10 @@ impl Form {
             }
             Self::Holds(list) => list.iter().for_each(|it| state.holds.prefetch(&it.terms.id)),
             Self::Keys(list) => list.iter().for_each(|it| state.keys.prefetch(&it.0)),
-            Self::GuestKeys(list) => list.iter().for_each(|it| state.guest_keys.prefetch(&it.0)),
+
             Self::Hotels(_)
             | Self::Bookings(_)
+            | Self::GuestKeys(_)
             | Self::Cold(_)
             | Self::Pages(_)
             | Self::Bytes(_) => {}

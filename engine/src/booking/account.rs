@@ -7,6 +7,7 @@
 use super::ledger::{Kind, State};
 use super::rooms::Rooms;
 use super::{AT_HOTEL, Balance, Booking, Payment, Settlement, Status};
+use crate::catalogue::Deposit;
 use crate::civil::LogTimeMs;
 use crate::money::Amount;
 
@@ -131,9 +132,17 @@ impl Booking {
         }
     }
 
-    /// What is due before the stay.
+    /// What is due before the stay. The fee of one room is not the deposit of another.
     fn deposit(&self) -> Amount {
-        if self.payment.method == AT_HOTEL { Amount::ZERO } else { self.terms.deposit_due() }
+        if self.payment.method == AT_HOTEL {
+            return Amount::ZERO;
+        }
+        let rooms = self.terms.stored_rooms().into_iter().flatten();
+        let due_at_once = rooms.filter(|it| {
+            it.is_given_up
+                || matches!(it.conditions.deposit, Deposit::Whole | Deposit::PercentBp(10_000))
+        });
+        due_at_once.map(Rooms::retained).fold(self.terms.deposit_due(), Amount::saturating_add)
     }
 
     /// By the money that has moved.

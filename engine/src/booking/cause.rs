@@ -42,7 +42,7 @@ pub enum Reason {
 }
 
 /// What a request says about who pays. The default is a guest's own wish.
-#[derive(Debug, Clone, Default, PartialEq, Eq, Encode, Decode)]
+#[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Cause {
     pub initiator: Initiator,
     /// A lower fee than the policy's, minor units. A higher one has no effect.
@@ -50,7 +50,12 @@ pub struct Cause {
     /// The fee that the caller was shown.
     pub expected_fee: Option<Amount>,
     pub reason: Reason,
+    /// A cancellation names only the last room, so what the others retain stays. Needs
+    /// [`crate::Feature::Rooms`].
+    pub is_for_last_room: bool,
 }
+
+stored!(Cause { initiator, fee, expected_fee } tagged { 1 => is_for_last_room } { reason });
 
 /// The fee of a cancellation or a no-show, or all that is retained after a change. Minor units.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -94,8 +99,16 @@ stored!(Decision { version, initiator, waived } tagged { 1 => overrides, 2 => ag
 impl Cause {
     /// The fee of a cancellation or a no-show that costs `of_policy` by the policy.
     #[must_use]
-    pub fn ending(&self, of_policy: Amount) -> Fee {
-        self.lowered(of_policy, Amount::ZERO)
+    pub fn ending(&self, booking: &Booking, of_policy: Amount) -> Fee {
+        let rooms =
+            booking.terms.stored_rooms().filter(|_| self.is_for_last_room).unwrap_or_default();
+        let given_up = rooms.iter().filter(|it| it.is_given_up);
+        let of_other_rooms =
+            given_up.fold(Amount::ZERO, |sum, it| sum.saturating_add(it.retained()));
+        Fee {
+            of_other_rooms,
+            ..self.lowered(of_policy.saturating_sub(of_other_rooms), Amount::ZERO)
+        }
     }
 
     pub(crate) fn lowered(&self, of_policy: Amount, of_others: Amount) -> Fee {

@@ -37,6 +37,13 @@ impl Timing<'_> {
         self.has_begun() && (self.now < departure || self.rules.has(Feature::ForgottenArrivals))
     }
 
+    /// Unless a room is still to arrive, which a check-out would end at its full price.
+    #[must_use]
+    pub fn allows_check_out(&self) -> bool {
+        let mut rooms = self.booking.terms.stored_rooms().into_iter().flatten();
+        rooms.all(|it| it.is_given_up || it.check_in <= self.zone.night_at(self.now))
+    }
+
     /// From the start of the check-in day to 48 hours after that of the check-out day, inclusive.
     #[must_use]
     pub fn allows_no_show(&self) -> bool {

@@ -24,15 +24,19 @@ impl Steps for CheckOut {
     type Valid = (Arc<Booking>, Departure);
 
     /// Refusals in order: not found (or not allowed for this principal), not `checked_in`, version
-    /// mismatch, an inconsistent state.
+    /// mismatch, a room is still to arrive, an inconsistent state.
     fn validate(&self, writer: &Writer) -> Result<(Arc<Booking>, Departure), Stop> {
         let whose = (self.booking, self.principal);
         let (booking, hotel) = writer.booking_to_move(whose, Status::CheckedIn, self.version)?;
+        let zone = writer.zone_of(&booking.terms, &hotel);
+        if !writer.timing(&booking, &zone).allows_check_out() {
+            return Err(Code::BookingState.into());
+        }
         if !writer.cells_sold(&booking) {
             return Err(Code::Invariant.into());
         }
         let at_ms = writer.now_ms;
-        let on = writer.zone_of(&booking.terms, &hotel).night_at(at_ms);
+        let on = zone.night_at(at_ms);
         Ok((booking, Departure { at_ms, on }))
     }
 

@@ -43,13 +43,14 @@ impl Decide {
     /// may name a fee or another initiator), and price changed without a total: it is not the
     /// expected fee.
     pub(crate) fn run(&self, writer: &mut Writer) -> Outcome {
-        if !writer.shared.has(Feature::WhoPays) || !self.cause.is_valid() {
+        let needed = if self.cause.is_for_last_room { Feature::Rooms } else { Feature::WhoPays };
+        if !writer.shared.has(needed) || !self.cause.is_valid() {
             return Code::Malformed.into();
         }
         let ending = |writer: &Writer, (booking, of_policy): (Arc<Booking>, _)| {
-            let fee = self.cause.ending(of_policy);
+            let fee = self.cause.ending(&booking, of_policy);
             self.check_cause(writer, &booking, fee)?;
-            Ok((Arc::new(self.cause.noted(&booking, fee)), fee.charged))
+            Ok((Arc::new(self.cause.noted(&booking, fee)), fee.shown()))
         };
         let outcome = match &self.act {
             Act::Cancel(verb) => writer

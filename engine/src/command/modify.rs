@@ -3,11 +3,13 @@
 use std::sync::Arc;
 
 use super::confirm::{fits_sealed, fits_wrapped};
+use crate::booking::account::beyond;
 use crate::booking::cause::Cause;
 use crate::booking::{Booking, Sealed, WrappedKey};
 use crate::codec::{Decode, Encode};
 use crate::command::{Due, Principal, Steps, Stop};
 use crate::event::{Before, Event};
+use crate::rules::Feature;
 
 use crate::ids::BookingId;
 
@@ -49,14 +51,18 @@ impl Steps for Modify {
 
     fn apply(&self, valid: Modification, writer: &mut Writer) -> Outcome {
         let Modification { booking, changed: Changed { terms, fee_floor, .. } } = valid;
-        let changed = Arc::new(Booking {
+        let mut changed = Booking {
             terms: Arc::new(terms),
             guest: self.guest.clone().map_or_else(|| Arc::clone(&booking.guest), Arc::new),
             version: booking.version + 1,
             fee_floor,
             changed_ms: writer.now_ms,
             ..Booking::clone(&booking)
-        });
+        };
+        if writer.shared.has(Feature::Rooms) {
+            self.follow_agreed_price(&booking, &mut changed);
+        }
+        let changed = Arc::new(changed);
         if let Some(guest) = &self.guest {
             writer.keep_guest_key(guest.guest, self.guest_key.as_ref());
         }
@@ -70,7 +76,8 @@ impl Steps for Modify {
 
 impl Modify {
     /// Refusals in order: malformed, not found, version mismatch, then those of
-    /// [`Change::check`], quota, price changed, an inconsistent state.
+    /// [`Change::check`], quota, price changed, an inconsistent state. Rooms that are named as they are
+    /// make no new version.
     pub(super) fn check(&self, writer: &Writer, cause: &Cause) -> Result<Modification, Stop> {
         if !self.is_well_formed(writer) {
             return Err(Code::Malformed.into());
@@ -107,7 +114,25 @@ impl Modify {
         if !writer.cells_sold(&booking) || !writer.promo_committed(&booking.terms) {
             return Err(Code::Invariant.into());
         }
+        let names_rooms = self.wanted.lines.is_some() || self.wanted.room.is_some();
+        let is_same =
+            self.guest.is_none() && *terms == *booking.terms && cause.expects(changed.fee);
+        if names_rooms && is_same && writer.shared.has(Feature::Rooms) {
+            return Err(Outcome::BookingChanged(booking).into());
+        }
         Ok(Modification { booking, changed })
+    }
+
+    /// The card pays what the guest adds, and never again what a lower price has taken off.
+    fn follow_agreed_price(&self, before: &Booking, after: &mut Booking) {
+        let price = after.price_of_stay();
+        let is_own = self.principal == before.principal;
+        let added = if is_own { beyond(price, before.price_of_stay()) } else { Amount::ZERO };
+        if let Some(agreed) =
+            after.payment.ledger.as_mut().and_then(|ledger| ledger.agreed.as_mut())
+        {
+            *agreed = agreed.saturating_add(added).min(price);
+        }
     }
 
     fn is_well_formed(&self, writer: &Writer) -> bool {

@@ -134,6 +134,7 @@ impl CancelParams {
             fee: self.fee.map(minor_units),
             expected_fee: self.expected_fee.map(minor_units),
             reason: check_reason("?reason", self.reason.as_deref(), check),
+            is_for_last_room: false,
         })
     }
 }

@@ -108,6 +108,7 @@ impl ChangeBody {
                 expected_fee: (self.expected_fee.as_ref())
                     .map(|fee| fee.check("/expected_fee", check)),
                 reason: check_reason("/reason", self.reason.as_deref(), check),
+                is_for_last_room: false,
             },
         }
     }

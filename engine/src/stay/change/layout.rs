@@ -199,7 +199,7 @@ impl Change<'_> {
         if is_bound && after.check_in != before.check_in { Err(Code::DatesFixed) } else { Ok(()) }
     }
 
-    /// Another plan brings its conditions, unless the hotel wishes it. After the arrival, only its meals.
+    /// Another plan brings its conditions, unless the hotel wishes it.
     fn set_conditions(
         &self,
         Layout { before, after, sources, .. }: &mut Layout,
@@ -213,17 +213,14 @@ impl Change<'_> {
         if let Some((night, _)) = other.filter(|_| !self.is_hotels_move()) {
             let new =
                 Conditions::of(&self.tariff(night.rate_plan)?.plan.draft, after.numbers.clone());
-            if self.has_arrived(before) {
-                after.conditions.meals = new.meals;
+
+            let date_changes = if self.has_fixed_dates(before) {
+                DateChanges::WhileFree
             } else {
-                let date_changes = if self.has_fixed_dates(before) {
-                    DateChanges::WhileFree
-                } else {
-                    new.date_changes
-                };
-                after.conditions = Conditions { date_changes, ..new };
-                has_new_deadlines = true;
-            }
+                new.date_changes
+            };
+            after.conditions = Conditions { date_changes, ..new };
+            has_new_deadlines = true;
         }
         if has_new_deadlines {
             after.conditions.deadlines =

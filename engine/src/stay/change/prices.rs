@@ -21,6 +21,7 @@ impl Change<'_> {
                 self.agree(layout, agreed).ok_or(Code::PriceOutOfRange)?;
             } else if !layout.gives_up && layout.after != layout.before {
                 let discount = self.discount_for(&layout.after).filter(|_| promo_has_money);
+                self.restore_discount(layout, discount).ok_or(Code::PriceOutOfRange)?;
                 self.change_party(layout, discount)?;
                 self.take_lower_price(layout, discount);
                 layout.is_free_upgrade |= self.booking.terms.is_complimentary()

@@ -49,7 +49,7 @@ impl Change<'_> {
     /// A guest who shortens a stay below the promotion's minimum loses the discount of the open nights,
     /// as far as the room then costs no more than before. `None` on overflow.
     pub(super) fn withdraw_discount(&self, layout: &mut Layout) -> Option<()> {
-        let least = self.booking.terms.promo().map_or(0, |taken| usize::from(taken.min_nights));
+        let least = self.least_nights();
         if !self.is_guests_wish()
             || layout.after.nights.len() >= least.min(layout.before.nights.len())
         {
@@ -72,6 +72,35 @@ impl Change<'_> {
         let mut nights =
             layout.after.nights.iter_mut().zip(allowed).filter(|it| it.1 > Amount::ZERO);
         nights.try_for_each(|(night, rise)| night.set_total(night.parts.total.checked_add(rise)?))
+    }
+
+    /// A stay that reaches the minimum again gets the percentage back on its open nights. New nights get
+    /// what is missing of a fixed amount anyway. `None` on overflow.
+    pub(super) fn restore_discount(
+        &self,
+        layout: &mut Layout,
+        discount: Option<Discount>,
+    ) -> Option<()> {
+        let least = self.least_nights();
+        let reaches_minimum =
+            layout.before.nights.len() < least && least <= layout.after.nights.len();
+        let Some(percent @ Discount::PercentBp(_)) = discount.filter(|_| reaches_minimum) else {
+            return Some(());
+        };
+        let mut restored = Vec::new();
+        for (_, night) in layout.nights(Source::is_carried) {
+            let off = percent.of(night.listed())?;
+            // A night that kept its discount may be one unit short by rounding.
+            if !night.is_agreed && beyond(off, night.discount) > Amount(1) {
+                night.discount = off;
+                restored.push(night);
+            }
+        }
+        reprice(&mut restored)
+    }
+
+    fn least_nights(&self) -> usize {
+        self.booking.terms.promo().map_or(0, |taken| taken.min_nights.into())
     }
 
     /// Whether the promotion has enough money for these discounts.

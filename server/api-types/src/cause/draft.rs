@@ -38,6 +38,8 @@ pub struct CauseDraft {
     pub fee: Option<StatedAmount>,
     pub expected_fee: Option<StatedAmount>,
     pub reason: Option<String>,
+    /// The request gives up the last room. No such request has a key, so this is in no meaning.
+    pub is_for_last_room: bool,
 }
 
 /// Its part of a request's meaning. An empty draft adds nothing, so that the meaning of a request

@@ -98,7 +98,7 @@ impl OnBehalfOf<'_> {
         let conflict = || Error::judged(Code::BookingState.into(), self.app.reader());
         let fee = fee(self, found, &cause).ok_or_else(conflict)?;
         check_fee(&cause, fee, booking.terms.currency)?;
-        let status = Status::Cancelled(booking.settle(fee.charged, self.app.now_ms()));
+        let status = Status::Cancelled(booking.settle(fee.shown(), self.app.now_ms()));
         Ok(Some(Booking { status, version: booking.version + 1, ..cause.noted(booking, fee) }))
     }
 }
@@ -112,5 +112,5 @@ fn fee(by: OnBehalfOf<'_>, found: &Visible, cause: &Cause) -> Option<Fee> {
     let is_open = booking.status == Status::Confirmed
         && !found.archived
         && timing.allows_cancelling(by.acting());
-    is_open.then(|| cause.ending(fees::cancelling(booking, now, &zone)))
+    is_open.then(|| cause.ending(booking, fees::cancelling(booking, now, &zone)))
 }

@@ -43,6 +43,7 @@ impl OnBehalfOf<'_> {
             fee: draft.fee.as_ref().map(amount),
             expected_fee: draft.expected_fee.as_ref().map(amount),
             reason,
+            is_for_last_room: draft.is_for_last_room,
         })
     }
 }

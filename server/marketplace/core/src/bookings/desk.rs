@@ -56,7 +56,7 @@ impl OnBehalfOf<'_> {
             let act = Act::NoShow(NoShow { booking, principal: self.acting(), version });
             let cause = self.cause(found, &draft)?;
             let is_open = found.booking.status == Status::Confirmed;
-            let fee = is_open.then(|| cause.ending(no_show_fee(found)));
+            let fee = is_open.then(|| cause.ending(&found.booking, no_show_fee(found)));
             self.app.verb(act, cause, fee, found.booking.terms.currency)
         };
         self.record(booking, key, verb).await

@@ -6,7 +6,7 @@ use holdfast_api_types::error::refused::product_ids;
 use holdfast_api_types::error::{Error, Thing};
 use holdfast_api_types::money::{Expected, Money};
 use holdfast_api_types::room::{GiveUpDraft, RoomDraft, RoomNightView, RoomView};
-use holdfast_engine::booking::cause::Initiator;
+
 use holdfast_engine::booking::rooms::Rooms;
 use holdfast_engine::booking::{Booking, Status};
 use holdfast_engine::ids::BookingId;
@@ -142,13 +142,7 @@ impl OnBehalfOf<'_> {
             {
                 return Err(super::change::price_changed(self.app, &booking.terms));
             }
-            let is_guests_wish = self.cause(&found, &cause)?.initiator == Initiator::Guest;
-            if let Some(fee) = cause.fee.as_mut().filter(|_| is_guests_wish) {
-                // The named fee is this room's, and that of a cancellation includes the others'.
-                let others =
-                    booking.terms.stored_rooms().into_iter().flatten().filter(|it| it.is_given_up);
-                fee.amount = others.fold(fee.amount, |sum, it| sum.saturating_add(it.retained()));
-            }
+            cause.is_for_last_room = terms.stored_rooms().is_some();
             let version = version.or(Some(booking.version));
             let (view, done) =
                 Box::pin(self.request_cancellation(id, version, &cause, draft.dry_run)).await?;

@@ -463,6 +463,7 @@ pub fn samples() -> Vec<Verb> {
                 fee: Some(Amount(3)),
                 expected_fee: Some(Amount(4)),
                 reason: Reason::Staff("a".to_owned()),
+                is_for_last_room: false,
             },
         })),
         Verb::Cold(Cold::Keep(2)),

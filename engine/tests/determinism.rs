@@ -41,9 +41,13 @@ pub fn log_of(seed: u8, steps: usize) -> Vec<Batch> {
 
 /// A log of the server's traffic. The seed also decides when it switches to the newest rules.
 fn server_log(seed: u8) -> Vec<Batch> {
-    let mut traffic = ServerTraffic::new(RulesSwitch::of_world(seed.into(), SERVER_STEPS));
+    server_log_of(seed, SERVER_STEPS, RulesSwitch::of_world(seed.into(), SERVER_STEPS))
+}
+
+pub fn server_log_of(seed: u8, steps: usize, switch: RulesSwitch) -> Vec<Batch> {
+    let mut traffic = ServerTraffic::new(switch);
     let founding = traffic.founding();
-    record_log(seed, SERVER_STEPS, founding, |dice, reader, now| traffic.step(dice, reader, now))
+    record_log(seed, steps, founding, |dice, reader, now| traffic.step(dice, reader, now))
 }
 
 fn record_log(

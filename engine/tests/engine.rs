@@ -24,6 +24,7 @@ mod mix;
 mod model;
 mod outcomes;
 mod owners;
+mod packed;
 mod promotions;
 mod records;
 mod reports;

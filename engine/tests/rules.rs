@@ -9,19 +9,25 @@ use std::path::Path;
 
 use holdfast_engine::command::{Cold, ConfirmFeed, SetVersion};
 use holdfast_engine::event::Position;
-use holdfast_engine::{Able, Batch, Command, Outcome, State, Verb, Versioned, codec};
+use holdfast_engine::{Able, Batch, Command, Outcome, Rules, State, Verb, Versioned, codec};
 use xxhash_rust::xxh3::xxh3_64;
 
 use crate::bytes::{name, samples};
 use crate::determinism;
 use crate::outcomes::{ELSEWHERE, every_code, registry, tables};
+use crate::world::coverage::Coverage;
 use crate::world::logs_of;
+use crate::world::traffic::server::RulesSwitch;
 
 /// Bounds that are part of the rules, as written in `limits.rs`.
 const BOUNDS: &str = include_str!("fixtures/rules/bounds");
 
 /// The longest log that is kept, in bytes. A longer one proves little more.
 const LOG_BYTES_MAX: usize = 64 * 1_024;
+/// The largest file of logs that is proposed, in bytes.
+const FILE_BYTES_MAX: usize = 400_000;
+/// Steps of a log of the server's traffic.
+const SERVER_STEPS: usize = 250;
 
 /// Writes a fixture as this build would have it. Returns the command that accepts it.
 fn proposed(name: &str, bytes: &[u8]) -> String {
@@ -182,14 +188,50 @@ fn logs_of_today() -> Vec<Vec<Batch>> {
     logs
 }
 
+/// The uses of numbered rooms that the newest rules accept in none of these logs.
+fn missing_room_cases(logs: &[Vec<Batch>]) -> BTreeSet<&'static str> {
+    let mut coverage = Coverage::default();
+    for log in logs {
+        let (said, _) = apply(log, Rules::newest().version());
+        let commands = log.iter().flat_map(|entry| &entry.commands);
+        for (command, outcome) in commands.zip(said.iter().flatten()) {
+            coverage.record(&command.verb, outcome);
+        }
+    }
+    coverage.missing_room_cases()
+}
+
+/// A few short logs of the server's traffic. Each has the most of the cases that are still missing.
+fn logs_with_room_cases(mut missing: BTreeSet<&'static str>) -> Vec<Vec<Batch>> {
+    let mut candidates = Vec::new();
+    for seed in 0..=u8::MAX {
+        let log = determinism::server_log_of(seed, SERVER_STEPS, RulesSwitch::AtStart);
+        if codec::encode(&log).len() <= LOG_BYTES_MAX {
+            candidates.push((missing_room_cases(std::slice::from_ref(&log)), log));
+        }
+    }
+    let mut chosen = Vec::new();
+    while !missing.is_empty() {
+        let best =
+            candidates.iter().min_by_key(|(lacking, _)| lacking.intersection(&missing).count());
+        let (lacking, log) = best.expect("some log is short enough");
+        assert!(!missing.is_subset(lacking), "the server's traffic never has {missing:?}");
+        missing.retain(|case| lacking.contains(*case));
+        chosen.push(log.clone());
+    }
+    chosen
+}
+
 #[test]
 fn the_logs_contain_every_command_and_refusal() {
-    let (verbs, codes) = seen(&logs());
+    let logs = logs();
+    let room_cases = missing_room_cases(&logs);
+    let (verbs, codes) = seen(&logs);
     let verbs = samples().iter().map(name).filter(|name| !verbs.contains(name)).collect::<Vec<_>>();
     let expected = every_code().into_iter().filter(|code| !ELSEWHERE.contains(code));
     let codes: Vec<_> =
         expected.map(holdfast_engine::Code::name).filter(|name| !codes.contains(name)).collect();
-    if verbs.is_empty() && codes.is_empty() {
+    if verbs.is_empty() && codes.is_empty() && room_cases.is_empty() {
         return;
     }
     let number = files_of_logs().len() + 1;
@@ -199,10 +241,12 @@ fn the_logs_contain_every_command_and_refusal() {
         verbs.iter().any(|it| has_verbs.contains(it))
             || codes.iter().any(|it| has_codes.contains(it))
     });
+    new.extend(logs_with_room_cases(room_cases.clone()));
     let file = codec::encode(&new);
+    assert!(file.len() <= FILE_BYTES_MAX, "the new logs have {} bytes", file.len());
     panic!(
-        "no log has the commands {verbs:?} or leads to the refusals {codes:?}. Add the logs of today's tests, \
-         and then their answers:\n    {}",
+        "no log has the commands {verbs:?}, the refusals {codes:?} or the cases {room_cases:?}. \
+         Add the logs of today's tests, and then their answers:\n    {}",
         proposed(&format!("{number}.logs"), &file),
     );
 }

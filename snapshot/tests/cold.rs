@@ -84,6 +84,56 @@ fn a_hold_with_its_answer_takes_under_100_bytes_and_comes_back_whole() {
     assert!(!shelf.has_segment(&segment) && !damaged.exists() && of_archive.exists());
 }
 
+#[test]
+fn files_have_version_2_from_rules_3_on_and_a_state_loads_from_both_versions() {
+    let (mut world, product) = World::open(5);
+    let dir = tempfile::tempdir().unwrap();
+    let shelf = Shelf::open(dir.path()).unwrap();
+    let mut generations = Vec::new();
+    let mut segments = Vec::new();
+    for (version, start) in [(2, b"HFCOLD\r\n\x01\x00"), (3, b"HFCOLD\r\n\x02\x00")] {
+        world.run(Verb::SetVersion(SetVersion { of: Versioned::Rules, version }));
+        world.run(Verb::Cold(Cold::Keep(1)));
+        for _ in 0..2 * COLD_GENERATION_BLOCKS {
+            let random = xxh3_128(&world.mint().to_le_bytes());
+            let id = HoldId(random);
+            let hold = Hold { id, principal: OWNER, ..world.wish(product, stay(1, 1), 1) };
+            world.now += 1;
+            world.apply(vec![
+                Command::keyed(Idempotency::of(OWNER, random, 1), Verb::Hold(hold)),
+                Command::plain(Verb::Release(Release { hold: id, principal: OWNER })),
+            ]);
+        }
+        let filled = world.writer.take_generations();
+        assert!(!filled.is_empty(), "rules {version}");
+        for generation in filled {
+            let (segment, file) = ArchiveSegment::of_generation(&generation).unwrap();
+            assert!(file.starts_with(start), "rules {version}");
+            shelf.put_segment(&segment, &file).unwrap();
+            segments.push(segment);
+            generations.push(generation);
+        }
+    }
+    let meta = Meta { index: world.index, segments, ..Meta::default() };
+    let (kept, _) = shelf.put(&meta, world.writer.capture().unwrap(), |_| Ok(())).unwrap();
+    let loaded = load(&kept.path).unwrap();
+    assert_eq!(loaded.writer.digest(), world.writer.digest());
+    for (generation, segment) in generations.iter().zip(&meta.segments) {
+        for (block, rows) in blocks_of(generation.number).zip(&generation.blocks) {
+            let read = shelf.read_cold_block(segment, block).unwrap();
+            for row in rows.iter() {
+                for name in row.names().each() {
+                    assert_eq!(loaded.reader.cold_block(name), Some(block));
+                    assert_eq!(
+                        codec::encode(&read.row(name).unwrap().unwrap()),
+                        codec::encode(row)
+                    );
+                }
+            }
+        }
+    }
+}
+
 /// The format must stay readable forever. The files were written when it was made.
 #[test]
 fn files_of_version_1_give_the_state_and_the_rows_they_were_made_from() {

@@ -2,6 +2,7 @@
 
 use holdfast_engine::booking::Status;
 use holdfast_engine::booking::rooms::{Conditions, Rooms};
+use holdfast_engine::catalogue::DateChanges;
 
 use super::findings::{Findings, Law};
 use super::hotel::{Hotel, PROMO_NIGHTS_MIN, QUOTA, ROUNDING};
@@ -81,6 +82,11 @@ impl Comparison<'_> {
             let fits = new.rooms() <= old.rooms() + QUOTA.rooms
                 && new.room_nights() <= old.room_nights() + u64::from(QUOTA.room_nights);
             self.check(Law::QuotaOfChanges, fits, "added rooms");
+        }
+        let names_rooms = request.wanted.lines.is_some() || request.wanted.room.is_some();
+        if hotel.has_new_rules && names_rooms && old == new {
+            self.check(Law::OwnLines, before.booking == after.booking, "a new version");
+            return;
         }
         let is_noted = after.booking.decision().is_some_and(|decision| {
             decision.initiator == request.cause.initiator
@@ -164,7 +170,7 @@ impl Comparison<'_> {
         }
         match request.wanted.room.as_ref().and_then(|change| change.agreed_total) {
             Some(agreed) if is_named => {
-                self.check(Law::AgreedPrice, new.total() == agreed, "total")
+                self.check(Law::AgreedPrice, new.total() == agreed, "total");
             }
             _ if is_named && request.kind == Kind::Party => self.check_party(index, old, new),
             _ if self.may_lose_discount(old, new) => self.check_lost_discount(old, new),
@@ -185,12 +191,24 @@ impl Comparison<'_> {
     fn check_kept_nights(&mut self, old: &Rooms, new: &Rooms) {
         let is_cut = self.is_cut_below_minimum(old, new);
         let law = if is_cut { Law::HotelKeepsDiscount } else { Law::PricesStay };
+        let reaches_minimum = self.before.booking.terms.promo().is_some()
+            && old.stay().nights() < PROMO_NIGHTS_MIN
+            && new.stay().nights() >= PROMO_NIGHTS_MIN;
+        let restored = self.hotel.percentage.filter(|_| reaches_minimum);
         let old_nights = nights_of(old);
         for (date, night) in new.dated_nights() {
             if let Some(was) = old_nights.get(&date).filter(|was| was.rate_plan == night.rate_plan)
             {
-                let stays = night.parts == was.parts && night.discount == was.discount;
-                self.check(law, stays, "a kept night");
+                let is_open = date >= self.request.first_open && !was.is_agreed;
+                let full = restored.and_then(|percentage| percentage.of(was.price + was.extra));
+                if let Some(full) = full.filter(|full| is_open && full.0 > was.discount.0 + 1) {
+                    let is_restored = night.discount == full
+                        && night.parts.total.0 <= was.parts.total.0 + ROUNDING;
+                    self.check(Law::PromotionMinimum, is_restored, "the discount is not back");
+                } else {
+                    let stays = night.parts == was.parts && night.discount == was.discount;
+                    self.check(law, stays, "a kept night");
+                }
             }
         }
     }
@@ -252,16 +270,14 @@ impl Comparison<'_> {
             self.check(Law::HotelMove, keeps_policy, "the policy");
         }
         if request.is_guests_wish() {
-            let is_in_house = before.booking.status == Status::CheckedIn;
-            if is_in_house && old.check_in < request.first_open {
-                let has_meals = new.conditions.meals == Some(plan.draft.meal_plan);
-                self.check(Law::GuestMove, keeps_policy && has_meals, "after arrival");
-            } else if !is_in_house
-                && old.check_in >= hotel.today()
-                && moved.len() == new.nights.len()
-            {
-                self.check(Law::GuestMove, plan.has_conditions(&new.conditions), "before arrival");
+            // Dates that are fixed stay so on any plan.
+            let is_fixed = old.conditions.date_changes == DateChanges::WhileFree
+                && fee_due(old, hotel.world.now) > 0;
+            let mut expected = plan.clone();
+            if is_fixed {
+                expected.draft.date_changes = DateChanges::WhileFree;
             }
+            self.check(Law::GuestMove, expected.has_conditions(&new.conditions), "conditions");
         }
     }
 

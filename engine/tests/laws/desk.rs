@@ -80,13 +80,19 @@ impl Run<'_> {
     pub fn cancel(&mut self, index: usize) {
         let record = &self.records[index];
         let (principal, initiator) = any_caller(&mut self.rng, record);
+        let is_for_last_room = self.hotel.has_new_rules
+            && record.booking.terms.rooms() == 1
+            && record.booking.id.0.is_multiple_of(2);
         let (law, fee) = if initiator == Initiator::Guest {
             (Law::FeesAddUp, record.cancellation_fee(self.hotel.world.now))
+        } else if is_for_last_room {
+            let given_up = record.rooms.iter().filter(|room| room.is_given_up);
+            (Law::HotelRetainsNothing, given_up.map(|room| room.fee_floor.0).sum::<i64>())
         } else {
             (Law::HotelRetainsNothing, 0)
         };
         let act = Act::Cancel(Cancel { booking: record.booking.id, principal, version: None });
-        let cause = Cause { initiator, ..Cause::default() };
+        let cause = Cause { initiator, is_for_last_room, ..Cause::default() };
         let is_accepted = self.change_status(index, Verb::Decide(Box::new(Decide { act, cause })));
         if principal.is_staff() {
             self.check_late_desk(index, is_accepted, "the cancellation was refused");

@@ -30,7 +30,7 @@ laws! {
     HotelRetainsNothing: "3: what the hotel takes away is refunded",
     HotelKeepsDiscount: "3: what the hotel leaves keeps its discount",
     HotelMove: "3: the hotel's move keeps the policy, and costs the lower price",
-    GuestMove: "3: a guest's move takes the plan's conditions, or after arrival its meals",
+    GuestMove: "3: a guest's move takes the plan's conditions, also after the arrival",
     TodaysPrice: "3: other moves, added rooms and added nights have today's price",
     SmallerParty: "4: a smaller party never costs more",
     LargerParty: "4: a larger party adds at most today's difference",

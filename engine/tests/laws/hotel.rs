@@ -103,6 +103,8 @@ pub struct Hotel {
     /// Sold only through the waitlist.
     pub awaited: Product,
     pub has_new_rules: bool,
+    /// The discount of the promotion, unless that is a fixed amount.
+    pub percentage: Option<Discount>,
 }
 
 impl Hotel {
@@ -112,7 +114,8 @@ impl Hotel {
         world.run(Verb::AddPartner(AddPartner { id: PARTNER, name: "Partner".to_owned() }));
         let awaited = world.product();
         world.offer(awaited, 0, HORIZON - 1, 1, 100_000);
-        let mut hotel = Self { world, plans: Vec::new(), awaited, has_new_rules: false };
+        let mut hotel =
+            Self { world, plans: Vec::new(), awaited, has_new_rules: false, percentage: None };
         hotel.set_rules(rules);
         hotel.add_age_bands();
         for rooms in [40, 12, 4] {
@@ -164,6 +167,7 @@ impl Hotel {
     fn add_promotion(&mut self, rng: &mut Rng) {
         let percent = Discount::PercentBp(rng.pick(&[1_500, 4_000]));
         let discount = if rng.one_in(3) { Discount::Fixed(Amount(20_001)) } else { percent };
+        self.percentage = matches!(discount, Discount::PercentBp(_)).then_some(discount);
         let draft = PromoDraft { discount, min_nights: PROMO_NIGHTS_MIN, ..drafts::promo() };
         let code = PromoCode::new(PROMO_CODE).unwrap();
         let add = AddPromo { id: PromoId(1), partner: PARTNER, principal: OWNER, code, draft };

@@ -73,7 +73,7 @@ impl<'a> Run<'a> {
             28..31 => self.hotel.close_night(&mut self.rng, plan),
             31 => self.wait_for_rooms(),
             32..34 => {
-                self.with_booking(|booking| booking.status == Status::Confirmed, Self::cancel)
+                self.with_booking(|booking| booking.status == Status::Confirmed, Self::cancel);
             }
             34..37 => self.with_booking(|_| true, Self::settle),
             37..47 => self.with_booking(is_at_desk, Self::work_at_desk),

@@ -95,6 +95,7 @@ fn room_cases(verb: &Verb, outcome: &Outcome) -> Vec<(&'static str, bool)> {
         Outcome::BookingChanged(booking) if room.moves.is_some() => Some(booking),
         _ => None,
     };
+    let is_for_last_room = matches!(verb, Verb::Decide(decide) if decide.cause.is_for_last_room);
     vec![
         ("a hold that overrides", hold.is_some_and(Hold::overrides)),
         ("a hold at an agreed price", held_lines.any(|line| line.agreed_total.is_some())),
@@ -103,6 +104,7 @@ fn room_cases(verb: &Verb, outcome: &Outcome) -> Vec<(&'static str, bool)> {
         ("a line with dates", lines.iter().any(|line| line.stay.is_some())),
         ("a line at an agreed price", lines.iter().any(|line| line.agreed_total.is_some())),
         ("giving up a room", gives_up),
+        ("giving up the last room", is_for_last_room),
         ("a room with other dates", room.check_in.or(room.check_out).is_some()),
         ("a room with other adults", room.adults.is_some()),
         ("a room with other children", room.children.is_some()),
@@ -144,10 +146,16 @@ impl Coverage {
         self.accepted.len() > accepted_before
     }
 
+    /// The uses of numbered rooms that were never accepted.
+    pub fn missing_room_cases(&self) -> BTreeSet<&'static str> {
+        let cases = room_cases(&Verb::Tick(Tick), &Outcome::Done);
+        cases.iter().map(|case| case.0).filter(|name| !self.accepted.contains(*name)).collect()
+    }
+
     /// One sentence for each kind of command that was never accepted.
     pub fn gaps(&self) -> Vec<String> {
-        let cases = room_cases(&Verb::Tick(Tick), &Outcome::Done);
-        let expected = ALL_NAMES.iter().chain(cases.iter().map(|case| &case.0));
+        let cases = self.missing_room_cases();
+        let expected = ALL_NAMES.iter().chain(&cases);
         let missing = expected.filter(|name| !self.accepted.contains(**name));
         missing
             .map(|name| {

@@ -6,18 +6,19 @@
 
 use std::io::Read;
 
-use holdfast_engine::command::{Along, Cold};
+use holdfast_engine::command::{Along, Cold, SetVersion};
 use holdfast_engine::limits::BATCH_BYTES_MAX;
-use holdfast_engine::{Able, Verb};
+use holdfast_engine::state::Part;
+use holdfast_engine::{Able, Verb, Versioned};
 use holdfast_snapshot::{Block, LoadError, Loaded, Meta, Reader, Writer, load_from};
 use xxhash_rust::xxh3::{xxh3_64_with_seed, xxh3_128};
 
 use crate::input::{dice, trickle};
 use crate::target::{MIB, Target};
-use crate::world::World;
 use crate::world::coverage::along_of;
 use crate::world::traffic::Step;
 use crate::world::traffic::server::{RulesSwitch, ServerTraffic};
+use crate::world::{World, stay};
 
 pub const TARGET: Target =
     Target { name: "snapshot", seeds, check, memory_max: BATCH_BYTES_MAX + 64 * MIB };
@@ -29,7 +30,24 @@ fn seeds() -> Vec<Vec<u8>> {
         after_traffic(RulesSwitch::Never),
         after_traffic(RulesSwitch::AtStep(75)),
         after_traffic(RulesSwitch::AtStart),
+        after_one_sale(),
     ]
+}
+
+/// A small snapshot with a packed booking that has its hold and both answers.
+fn after_one_sale() -> Vec<u8> {
+    let (mut world, product) = World::open(1);
+    world.run(Verb::SetVersion(SetVersion { of: Versioned::Rules, version: 3 }));
+    let hold = world.wish(product, stay(1, 2), 1);
+    let id = hold.id;
+    world.run_keyed(1, 1, Verb::Hold(hold));
+    let confirm = world.confirmation(id);
+    world.run_keyed(2, 2, Verb::Confirm(confirm));
+    let meta = Meta { cluster: 1, index: world.index, log_time_ms: world.now.0, ..Meta::default() };
+    let file = write(&mut world.writer, &meta);
+    let (_, blocks) = read(file.as_slice()).expect("a seed is read");
+    assert!(blocks.iter().any(|block| block.part == Part::Sales), "the booking is not packed");
+    file
 }
 
 /// A snapshot with more kinds of records than the fixtures have.

@@ -5,6 +5,7 @@
 mod giving_up;
 mod prices;
 mod requests;
+mod sequences;
 mod staff;
 
 use serde_json::{Value, json};

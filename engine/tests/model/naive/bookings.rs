@@ -158,6 +158,9 @@ impl Model {
             Err(answer) => return answer,
         };
         let on = Night(today(&booking, self.now));
+        if booking.hold.has_arrival_after(on.0) {
+            return Code::BookingState.into();
+        }
         let departure = Departure { at_ms: LogTimeMs(self.now), on };
         self.change(verb.booking, booking, Status::CheckedOut(departure))
     }

@@ -129,6 +129,13 @@ impl Model {
         if verb.expected_total.is_some_and(|expected| expected != Amount(hold.total)) {
             return price_changed(hold.total);
         }
+        let names_rooms = verb.wanted.lines.is_some() || verb.wanted.room.is_some();
+        let expected_fee = cause.and_then(|cause| cause.expected_fee);
+        let is_expected = fee_of_rooms
+            .is_some_and(|fee| expected_fee.is_none_or(|expected| expected.0 == fee.shown));
+        if names_rooms && is_expected && guest.is_none() && hold.rooms == booking.hold.rooms {
+            return changed(verb.booking, &booking);
+        }
         let fee_floor = match fee_of_rooms {
             Some(fee) => self.note_change(&mut booking, verb, cause, fee).map(|()| fee.floor),
             None => self.decide_fee_floor(&mut booking, verb.principal, cause, hold.total),
@@ -140,7 +147,12 @@ impl Model {
         if let Some(sealed) = guest {
             self.keep_guest_key(sealed.guest, verb.guest_key.as_ref());
         }
-        let after = Booking { hold, version: booking.version + 1, fee_floor, ..booking };
+        let price_before = booking.price_of_stay();
+        let mut after = Booking { hold, version: booking.version + 1, fee_floor, ..booking };
+        if self.has_rules(3) {
+            let price = after.price_of_stay();
+            after.ledger.follow_price(price_before, price, verb.principal == after.hold.principal);
+        }
         let answer = changed(verb.booking, &after);
         self.touch(after.hold.hotel);
         self.bookings.insert(verb.booking, after);

@@ -20,7 +20,9 @@ impl Model {
             Reason::Staff(text) => text.len(),
             Reason::Guest(sealed) => sealed.bytes.len(),
         };
-        if !self.has_rules(2) || reason_bytes > 2_048 || cause.fee.is_some_and(|fee| fee.0 < 0) {
+        let rules = if cause.is_for_last_room { 3 } else { 2 };
+        if !self.has_rules(rules) || reason_bytes > 2_048 || cause.fee.is_some_and(|fee| fee.0 < 0)
+        {
             return Code::Malformed.into();
         }
         match &verb.act {
@@ -31,7 +33,8 @@ impl Model {
     }
 
     /// The fee that is charged, which is at most `of_policy` if the guest asks, and `of_others` if
-    /// anybody else does. Notes the decision in the booking.
+    /// anybody else does. A cause for the last room leaves the fees of the other rooms as they are.
+    /// Notes the decision in the booking.
     pub(super) fn decide_fee(
         &self,
         booking: &mut Booking,
@@ -41,8 +44,11 @@ impl Model {
         of_others: i64,
     ) -> Result<i64, Code> {
         let Some(cause) = cause else { return Ok(of_policy) };
-        let most = if cause.initiator == Initiator::Guest { of_policy } else { of_others };
-        let fee = most.min(cause.fee.map_or(i64::MAX, |fee| fee.0));
+        let settled =
+            if cause.is_for_last_room { booking.hold.fees_of_given_up_rooms() } else { 0 };
+        let most =
+            if cause.initiator == Initiator::Guest { of_policy - settled } else { of_others };
+        let fee = settled + most.min(cause.fee.map_or(i64::MAX, |fee| fee.0));
         booking.decision =
             Some(self.decision_of(booking, principal, cause, fee, of_policy - fee)?);
         Ok(fee)

@@ -108,6 +108,12 @@ impl Ledger {
         Debts { to_guest, by_guest: (cost - (kept - to_guest) - forgiven).max(0) }
     }
 
+    /// The card's limit rises by what the guest adds, and is never above the price.
+    pub fn follow_price(&mut self, before: i64, after: i64, is_by_guest: bool) {
+        let added = if is_by_guest { (after - before).max(0) } else { 0 };
+        self.agreed = self.agreed.map(|agreed| Amount((agreed.0 + added).min(after)));
+    }
+
     /// Whether a person has entered a step on this date or later.
     pub fn has_entry_since(&self, date: u16) -> bool {
         let mut recent = self.steps.iter().filter(|step| step.at_ms.night().0 >= date);
@@ -163,7 +169,7 @@ impl Booking {
     }
 
     pub fn has_unpaid_change(&self) -> bool {
-        let deposit = if self.ledger.is_paid_at_hotel { 0 } else { self.hold.deposit() };
+        let deposit = if self.ledger.is_paid_at_hotel { 0 } else { self.hold.due_before_stay() };
         let later = self.price_of_stay() - deposit;
         let mut steps = self.ledger.steps.iter();
         let is_charged =
@@ -182,7 +188,7 @@ impl Booking {
             Status::Cancelled(_) | Status::NoShow(_) | Status::CheckedOut(_) => 0,
             _ if ledger.has_balance_date => 0,
             _ if ledger.is_paid_at_hotel => price,
-            _ => price - self.hold.deposit(),
+            _ => price - self.hold.due_before_stay(),
         };
         let debts = ledger.debts(price);
         debts.to_guest > 0

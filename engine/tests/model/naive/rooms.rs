@@ -208,6 +208,22 @@ impl Hold {
         rooms.iter().flat_map(Room::sold_nights).map(|night| night.rate_plan).collect()
     }
 
+    pub fn fees_of_given_up_rooms(&self) -> i64 {
+        self.rooms.iter().filter(|room| room.is_given_up).map(Room::retained).sum()
+    }
+
+    pub fn has_arrival_after(&self, date: u16) -> bool {
+        self.rooms.iter().any(|room| !room.is_given_up && room.check_in > date)
+    }
+
+    /// The deposit, and what the rooms retain that are given up or paid in full in advance.
+    pub fn due_before_stay(&self) -> i64 {
+        let prepaid = self.rooms.iter().filter(|room| {
+            room.is_given_up || matches!(room.deposit, Deposit::Whole | Deposit::PercentBp(10_000))
+        });
+        self.deposit() + prepaid.map(Room::retained).sum::<i64>()
+    }
+
     pub fn deposit(&self) -> i64 {
         let of_room =
             |room: &Room| room.share_of_line(|nightly| money::deposit_of(room.deposit, nightly));

@@ -203,7 +203,9 @@ impl Client {
         let verb = match act {
             act if names_cause => {
                 let initiator = self.dice.of(&[Initiator::Guest, Initiator::Hotel]);
-                let cause = Cause { initiator, ..Cause::default() };
+                let is_for_last_room = self.has_room_rules()
+                    && matches!(&act, Act::Cancel(cancel) if cancel.booking.0.is_multiple_of(3));
+                let cause = Cause { initiator, is_for_last_room, ..Cause::default() };
                 Verb::Decide(Box::new(Decide { act, cause }))
             }
             Act::Cancel(cancel) => Verb::Cancel(cancel),

@@ -15,12 +15,15 @@ use crate::sim::world::world;
 const AGREED_TOTAL: Amount = Amount(77_777);
 
 impl Client {
+    pub(super) fn has_room_rules(&self) -> bool {
+        let mut processes = self.cluster.processes().into_iter();
+        processes.any(|(_, process)| process.node.reader().has(Feature::Rooms))
+    }
+
     /// The random numbers for this request. `None` until some node has the rules.
     fn room_dice(&self, request: &Hold) -> Option<Dice> {
-        let mut processes = self.cluster.processes().into_iter();
-        let has_rooms = processes.any(|(_, process)| process.node.reader().has(Feature::Rooms));
         let purpose = u64::try_from(request.id.0).ok()?;
-        has_rooms.then(|| Dice::new(world().seed, purpose))
+        self.has_room_rules().then(|| Dice::new(world().seed, purpose))
     }
 
     /// Sometimes agrees the price, and overrides restrictions.

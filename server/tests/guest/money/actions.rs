@@ -243,7 +243,11 @@ impl Run {
             model.agreed = Some(model.price());
         }
         let waives = asker == Asker::HotelWaiving;
+        let price_before = model.price();
         let fee = model.change(check_out, self.today, asker.initiator() == "guest", waives);
+        let price = model.price();
+        let added = if asker == Asker::Guest { (price - price_before).max(0) } else { 0 };
+        model.agreed = model.agreed.map(|agreed| (agreed + added).min(price));
         let mut body = json!({"check_out": date(check_out), "expected_fee": fee});
         if asker.relays() {
             body["initiated_by"] = json!("guest");

@@ -91,7 +91,7 @@ pub struct Model {
     pub status: Status,
     /// The fee that the guest could no longer avoid at the last change.
     pub unavoidable: i64,
-    /// The price before staff first changed the stay. The card pays no more than that.
+    /// The most that the card pays since staff first changed the stay. Only the guest raises it.
     pub agreed: Option<i64>,
     pub entries: Vec<Entry>,
 }
@@ -194,7 +194,10 @@ impl Model {
         let has_ended = matches!(self.status, Status::Ended(_));
         if sums.owed_to_guest > 0 {
             0
-        } else if has_ended || self.balance_on.is_some_and(|on| on <= today) {
+        } else if has_ended
+            || self.deposit_percent == 100
+            || self.balance_on.is_some_and(|on| on <= today)
+        {
             sums.owed_by_guest
         } else {
             (sums.owed_by_guest - (self.price() - self.deposit())).max(0)

@@ -124,7 +124,7 @@ async fn the_card_pays_for_a_dearer_room_and_gets_back_one_that_is_given_up() {
     app.close().await;
 }
 
-async fn wait_for_payment(resort: &Resort<'_>, path: &str, sum: &str, amount: i64) {
+pub(super) async fn wait_for_payment(resort: &Resort<'_>, path: &str, sum: &str, amount: i64) {
     until(sum, async || {
         resort.app.wait(1);
         resort.guest.get(path).await.body["payment"][sum]["amount"] == amount

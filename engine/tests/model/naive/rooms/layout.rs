@@ -174,8 +174,7 @@ impl Change<'_> {
         })
     }
 
-    /// Another plan brings its conditions, unless the hotel wishes it. After the arrival, it brings
-    /// only its meals.
+    /// Another plan brings its conditions, unless the hotel wishes it.
     fn set_conditions(&self, layout: &mut Layout) {
         let last_on_other_plan = layout.positions(UNPRICED).into_iter().rfind(|&at| {
             let rate_plan = layout.after.nights[at].rate_plan;
@@ -186,9 +185,6 @@ impl Change<'_> {
         let room = &mut layout.after;
         let plan = &self.model.plans[room.nights[at].rate_plan as usize].draft;
         room.meals = Some(plan.meal_plan);
-        if self.has_arrived(&layout.before) {
-            return;
-        }
         room.policy = plan.policy.as_ref().clone();
         room.deposit = plan.deposit;
         room.sold_with = layout.peers.clone();

@@ -113,6 +113,7 @@ impl Change<'_> {
             } else if layout.is_edited() {
                 let discount = self.model.discount_for(&self.booking.hold, layout.after.stay());
                 let discount = discount.filter(|_| promo_has_money);
+                self.restore_discount(layout, discount);
                 self.change_party(layout, discount)?;
                 match self.as_today(layout, &[Source::MovedByHotel], discount) {
                     Some(room) if room.total() < layout.after.total() => layout.after = room,
@@ -234,6 +235,26 @@ impl Change<'_> {
             night.supplements =
                 guests.iter().copied().zip(amounts).filter(|&(_, amount)| amount > 0).collect();
         }
+    }
+
+    /// A stay that reaches the promotion's minimum again gets the percentage back on its open nights,
+    /// unless they lack only a unit of rounding.
+    fn restore_discount(&self, layout: &mut Layout, discount: Option<Discount>) {
+        let Some(Discount::PercentBp(share)) = discount else { return };
+        let least = self.booking.hold.promo.map_or(0, |taken| usize::from(taken.min_nights));
+        if layout.before.nights.len() >= least || layout.after.nights.len() < least {
+            return;
+        }
+        let mut restored = Vec::new();
+        for at in layout.positions(CARRIED) {
+            let night = &mut layout.after.nights[at];
+            let off = half_up(night.listed() * i64::from(share), 10_000);
+            if !night.is_agreed && off > night.discount + 1 {
+                night.discount = off;
+                restored.push(at);
+            }
+        }
+        layout.after.reprice(&restored);
     }
 
     /// A guest who shortens a stay below the promotion's minimum loses the discount of the open

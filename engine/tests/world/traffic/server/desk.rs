@@ -88,11 +88,13 @@ impl ServerTraffic {
             Verb::NoShow(no_show) => Act::NoShow(no_show),
             other => return other,
         };
-        Verb::Decide(Box::new(Decide { act, cause: some_cause(dice) }))
+        let is_for_last_room =
+            matches!(&act, Act::Cancel(cancel) if cancel.booking.0.is_multiple_of(3));
+        Verb::Decide(Box::new(Decide { act, cause: some_cause(dice, is_for_last_room) }))
     }
 }
 
-fn some_cause(dice: &mut Dice) -> Cause {
+fn some_cause(dice: &mut Dice, is_for_last_room: bool) -> Cause {
     use Initiator::{Guest, Hotel, Marketplace};
     Cause {
         initiator: dice.of(&[Guest, Guest, Guest, Hotel, Marketplace]),
@@ -104,6 +106,7 @@ fn some_cause(dice: &mut Dice) -> Cause {
             18..23 => Reason::Guest(Sealed { guest: 1, key: 1, bytes: vec![5; 9] }),
             _ => Reason::Staff("x".repeat(dice.of(&[2_048, 2_049]))),
         },
+        is_for_last_room,
     }
 }
 

@@ -13,6 +13,7 @@ mod pages;
 mod postings;
 mod queue;
 mod slots;
+mod sorted;
 mod table;
 
 pub(crate) use arena::{Arena, Slot};
@@ -24,4 +25,5 @@ pub(crate) use pages::Pages;
 pub(crate) use postings::Postings;
 pub(crate) use queue::{Kept, Queue};
 pub(crate) use slots::Slots;
+pub(crate) use sorted::Sorted;
 pub(crate) use table::Table;

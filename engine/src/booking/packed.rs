@@ -51,9 +51,11 @@ fn visit(id: BookingId, booking: &mut Booking, visitor: &mut impl Visitor) {
     let key = visitor.sealed(&mut guest.bytes);
     visitor.wide(&mut guest.guest, 0);
     visitor.text(&mut payment.provider_reference);
-    let created = visitor.number(&mut booking.created_ms, LogTimeMs(0));
+    // An id begins with the time at which it was made.
+    let created = visitor.number(&mut booking.created_ms, LogTimeMs((id.0 >> 80) as u64));
     let changed = visitor.number(&mut booking.changed_ms, created);
     let terms = Arc::make_mut(&mut booking.terms);
+    terms.id.0 = visit_id(terms.id.0, id.0, visitor);
     let sold = visit_terms(terms, created, visitor);
     match &mut booking.status {
         Status::Confirmed | Status::CheckedIn => {}
@@ -86,10 +88,18 @@ fn visit(id: BookingId, booking: &mut Booking, visitor: &mut impl Visitor) {
     }
 }
 
+/// An id that was made shortly before `near`, in the same Raft group. Returns what its field gets.
+#[allow(clippy::cast_possible_truncation, reason = "both halves are taken")]
+fn visit_id(id: u128, near: u128, visitor: &mut impl Visitor) -> u128 {
+    // The group moves to the top, where equal bits cost nothing.
+    let halves = |id: u128| [(id >> 64) as u64, (id as u64).rotate_right(16)];
+    let mut own = halves(id);
+    own.iter_mut().zip(halves(near)).for_each(|(half, guess)| _ = visitor.number(half, guess));
+    let [high, low] = own;
+    u128::from(high) << 64 | u128::from(low.rotate_left(16))
+}
+
 fn visit_terms(terms: &mut Terms, booked: LogTimeMs, visitor: &mut impl Visitor) -> Sold {
-    let mut hold = terms.id.0;
-    visitor.wide(&mut hold, 0);
-    terms.id.0 = hold;
     // Agents and hotels have many bookings each, so they are in the shape.
     let owner = match &mut terms.principal {
         Principal::Guest(owner) => visitor.wide(owner, 0),

@@ -84,11 +84,6 @@ impl Writer {
         let table = &self.shared.bookings.records;
         bookings.iter().for_each(|id| table.prefetch(id));
         bookings.iter().for_each(|id| table.prefetch_record(id));
-        for id in bookings {
-            table.look(id, |packed| {
-                crate::prefetch::prefetch_lines::<[u8; 256], 4>(packed.values.as_ptr().cast())
-            });
-        }
     }
 
     /// The number of bookings ever archived, and their digest.

@@ -7,7 +7,7 @@
 //! Derived; not in any digest.
 
 use std::cmp::Ordering;
-use std::collections::BTreeMap;
+
 use std::ops::Bound;
 
 use crate::civil::Night;
@@ -15,7 +15,7 @@ use crate::ids::{BookingId, HotelIx};
 use crate::limits::{ARRIVALS_LOOKS_MAX, ARRIVALS_NEW_MAX};
 use crate::prefetch::prefetch;
 use crate::stay::Stay;
-use crate::storage::Pages;
+use crate::storage::{Pages, Sorted};
 use crate::sync::{Mutex, lock};
 
 /// Which date of a stay is compared.
@@ -92,7 +92,7 @@ impl Place {
 #[derive(Debug, Default)]
 struct House {
     new: Vec<(Place, Night)>,
-    sorted: BTreeMap<Place, Night>,
+    sorted: Sorted<(Place, Night)>,
     /// Nights of the longest stay ever added.
     longest: u16,
 }
@@ -101,7 +101,7 @@ impl House {
     fn add(&mut self, place: Place, check_out: Night) {
         if self.new.len() >= ARRIVALS_NEW_MAX {
             self.new.sort_unstable();
-            self.sorted.extend(self.new.drain(..));
+            self.new.drain(..).for_each(|entry| self.sorted.insert(entry));
         }
         self.push(place, check_out);
     }
@@ -114,7 +114,12 @@ impl House {
     fn remove(&mut self, place: Place) {
         match self.new.iter().position(|known| known.0 == place) {
             Some(at) => drop(self.new.swap_remove(at)),
-            None => drop(self.sorted.remove(&place)),
+            None => {
+                let next = self.sorted.starting(Bound::Included((place, Night(0)))).next();
+                if let Some(entry) = next.filter(|entry| entry.0 == place) {
+                    self.sorted.remove(entry);
+                }
+            }
         }
     }
 
@@ -139,7 +144,12 @@ impl House {
         let mut seen = 0;
         let mut last = latest;
         let mut found = Vec::new();
-        for (&place, &check_out) in self.sorted.range((begin, Bound::Included(latest))) {
+        let first = match begin {
+            Bound::Excluded(after) => Bound::Excluded((after, Night(u16::MAX))),
+            _ => Bound::Included((earliest, Night(0))),
+        };
+        for (place, check_out) in self.sorted.starting(first).take_while(|entry| entry.0 <= latest)
+        {
             seen += 1;
             found.extend(Some((place, check_out)).filter(meant));
             if seen == ARRIVALS_LOOKS_MAX {
@@ -182,7 +192,7 @@ impl Arrivals {
 
     pub(crate) fn sort_loaded(&self, hotels: u32) {
         for mut house in (0..hotels).filter_map(|at| self.0.get(at as usize)).map(lock) {
-            house.sorted = std::mem::take(&mut house.new).into_iter().collect();
+            house.sorted = std::mem::take(&mut house.new).into();
         }
     }
 

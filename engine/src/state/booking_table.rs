@@ -11,6 +11,7 @@ use crate::codec;
 use crate::few::Few;
 use crate::ids::BookingId;
 use crate::lookup::Lookup;
+use crate::money::Amount;
 use crate::storage::{Postings, Table};
 use crate::sync::{Mutex, lock};
 
@@ -29,6 +30,12 @@ pub(crate) struct Packed {
 }
 
 impl Packed {
+    /// With a shape of its own.
+    pub(super) fn of(booking: &Booking) -> Self {
+        let (shape, values) = packed::pack(booking);
+        Self { shape: shape.into(), values }
+    }
+
     /// Every shape was encoded by this build, or decoded when it was loaded, so this is never `None`.
     pub(super) fn unpack(&self, id: BookingId) -> Option<Arc<Booking>> {
         let (mut booking, _) = codec::decode_compact(&self.shape).ok()?;
@@ -37,9 +44,32 @@ impl Packed {
     }
 }
 
+#[derive(Debug, Clone)]
+pub(super) enum Record {
+    /// It waits for its capture, so it is about to be read several times, and replaced.
+    Fresh(Arc<Booking>),
+    Packed(Packed),
+}
+
+impl Record {
+    pub fn unpack(&self, id: BookingId) -> Option<Arc<Booking>> {
+        match self {
+            Self::Fresh(booking) => Some(Arc::clone(booking)),
+            Self::Packed(packed) => packed.unpack(id),
+        }
+    }
+
+    pub fn to_packed(&self) -> Packed {
+        match self {
+            Self::Fresh(booking) => Packed::of(booking),
+            Self::Packed(packed) => packed.clone(),
+        }
+    }
+}
+
 #[derive(Debug, Default)]
 pub(crate) struct BookingTable {
-    pub(super) records: Table<BookingId, Packed>,
+    pub(super) records: Table<BookingId, Record>,
     /// The places of records, by half of a lookup.
     pub(super) lookups: Postings<u32, u32>,
     shapes: Mutex<HashSet<Shape>>,
@@ -69,7 +99,7 @@ impl BookingTable {
 
     /// As [`Table::iter`].
     pub fn iter(&self) -> impl Iterator<Item = (BookingId, Arc<Booking>)> {
-        self.records.iter().filter_map(|(id, packed)| Some((id, packed.unpack(id)?)))
+        self.records.iter().filter_map(|(id, record)| Some((id, record.unpack(id)?)))
     }
 
     /// The bookings that have a lookup, by id.
@@ -82,8 +112,12 @@ impl BookingTable {
     }
 
     /// Adds a booking whose id is free. This and the methods below are the writer's.
-    pub fn add(&self, booking: &Booking) {
-        let place = self.records.add_at(booking.id, self.pack(booking));
+    pub fn add(&self, booking: &Arc<Booking>) {
+        let awaits_capture =
+            booking.payment.authorised() > Amount::ZERO && !booking.payment.is_captured();
+        let record =
+            if awaits_capture { Record::Fresh(Arc::clone(booking)) } else { self.pack(booking) };
+        let place = self.records.add_at(booking.id, record);
         tags_of(booking).into_iter().for_each(|tag| self.lookups.set(tag, place, true));
     }
 
@@ -105,11 +139,11 @@ impl BookingTable {
         tags_of(booking).into_iter().for_each(|tag| self.lookups.set(tag, place, false));
     }
 
-    fn pack(&self, booking: &Booking) -> Packed {
+    fn pack(&self, booking: &Booking) -> Record {
         let (shape, values) = packed::pack(booking);
         let packed = Packed { shape: self.share(&shape), values };
         debug_assert_eq!(packed.unpack(booking.id).as_deref(), Some(booking));
-        packed
+        Record::Packed(packed)
     }
 
     /// The copy of a shape that other bookings have, or else a new one.

@@ -2,16 +2,16 @@
 //!
 //! **Invariant**: a reader holds the lock for a bounded number of ids, so the writer waits little.
 
-use std::collections::BTreeSet;
 use std::ops::Bound;
 
+use super::Sorted;
 use crate::sync::{Mutex, lock};
 
 /// Ids that are read under the lock.
 const AT_ONCE: usize = 256;
 
 #[derive(Debug)]
-pub struct Postings<K, I>(Mutex<BTreeSet<(K, I)>>);
+pub struct Postings<K, I>(Mutex<Sorted<(K, I)>>);
 
 impl<K, I> Default for Postings<K, I> {
     fn default() -> Self {
@@ -22,19 +22,23 @@ impl<K, I> Default for Postings<K, I> {
 impl<K: Ord + Copy, I: Ord + Copy> Postings<K, I> {
     pub fn set(&self, key: K, id: I, is_in: bool) {
         let mut all = lock(&self.0);
-        _ = if is_in { all.insert((key, id)) } else { all.remove(&(key, id)) };
+        if is_in {
+            all.insert((key, id));
+        } else {
+            all.remove((key, id));
+        }
     }
 
     /// Replaces all entries, much faster than [`Self::set`] adds them.
     pub fn fill(&self, entries: Vec<(K, I)>) {
-        *lock(&self.0) = entries.into_iter().collect();
+        *lock(&self.0) = entries.into();
     }
 
     /// The ids of a key from `first` on. Those that come or go meanwhile may be missed.
     pub fn ids(&self, key: K, first: I) -> impl Iterator<Item = I> {
         let some = move |from: Bound<(K, I)>| -> Vec<I> {
             let all = lock(&self.0);
-            let entries = all.range((from, Bound::Unbounded)).take_while(|entry| entry.0 == key);
+            let entries = all.starting(from).take_while(|entry| entry.0 == key);
             entries.take(AT_ONCE).map(|entry| entry.1).collect()
         };
         let next = move |ids: &Vec<I>| Some(some(Bound::Excluded((key, *ids.get(AT_ONCE - 1)?))));

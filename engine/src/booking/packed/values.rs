@@ -51,6 +51,7 @@ numbers! {
     Amount: |amount: Self| amount.0, Self;
     LogTimeMs: |time: Self| time.0.cast_signed(), |bits: i64| Self(bits.cast_unsigned());
     Night: |night: Self| i64::from(night.0), |bits: i64| Self(bits.try_into().unwrap_or_default());
+    u64: Self::cast_signed, i64::cast_unsigned;
     u32: i64::from, |bits: i64| bits.try_into().unwrap_or_default();
 }
 

@@ -11,7 +11,7 @@ use crate::codec::{self, Decode, Encode};
 use crate::hold::{self, Hold, Status};
 use crate::ids::{BookingId, HoldId};
 use crate::outcome::Outcome;
-use crate::state::booking_table::Shape;
+use crate::state::booking_table::{Packed, Shape};
 use crate::state::keys::{Answer, Key, Stored};
 
 /// A record ends once its shapes and values have so many bytes.
@@ -163,8 +163,7 @@ impl Sales {
     pub(super) fn of(bookings: &[Booking]) -> Self {
         let mut filling = Filling::default();
         for booking in bookings {
-            let (shape, values) = packed::pack(booking);
-            filling.add(booking.id, &shape.into(), values, Vec::new());
+            filling.add(booking.id, Packed::of(booking), Vec::new());
         }
         filling.record
     }
@@ -179,8 +178,8 @@ struct Filling {
 }
 
 impl Filling {
-    fn add(&mut self, id: BookingId, shape: &Shape, values: Box<[u8]>, references: Vec<Reference>) {
-        let shape = *self.positions.entry(Arc::clone(shape)).or_insert_with(|| {
+    fn add(&mut self, id: BookingId, Packed { shape, values }: Packed, references: Vec<Reference>) {
+        let shape = *self.positions.entry(shape).or_insert_with_key(|shape| {
             self.bytes += shape.len();
             self.record.shapes.push(Arc::clone(shape));
             self.record.shapes.len() - 1
@@ -199,9 +198,9 @@ impl Capture {
         let mut related = self.write_unrelated(out)?;
         let mut differing = Vec::new();
         let mut filling = Filling::default();
-        self.shared.bookings.records.captured(self.number, |&id, packed| {
+        self.shared.bookings.records.captured(self.number, |&id, record| {
             let own = related.remove(&id).unwrap_or_default();
-            let booking = own.first().and_then(|_| packed.unpack(id));
+            let booking = own.first().and_then(|_| record.unpack(id));
             let mut references = Vec::new();
             for one in own {
                 match booking.as_ref().and_then(|booking| Reference::of(&one, booking)) {
@@ -209,7 +208,7 @@ impl Capture {
                     None => differing.push(one),
                 }
             }
-            filling.add(id, &packed.shape, packed.values.clone(), references);
+            filling.add(id, record.to_packed(), references);
             if filling.bytes < RECORD_BYTES {
                 return Ok(());
             }

@@ -155,7 +155,10 @@ impl<'a> Term<'a> {
     }
 
     fn look_at(&mut self, id: BookingId) {
-        let booking = self.app.reader().booking(id).filter(|_| !self.busy.contains(&id));
+        if self.busy.contains(&id) {
+            return;
+        }
+        let booking = self.app.reader().booking(id);
         match booking.map(|booking| settle::need(self.app, &booking)) {
             Some(Need::Now) => {
                 self.busy.insert(id);

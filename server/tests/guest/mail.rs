@@ -354,6 +354,8 @@ async fn the_owner_is_told_of_a_free_upgrade_with_each_room_that_is_left() {
     let mail = mails.iter().find(|it| it["subject"].as_str().unwrap().starts_with("Free upgrade"));
     let text = mail.unwrap()["text"].as_str().unwrap();
     for row in [
+        "history shows who",
+        "Room 1: Cancelled · Fee for changes: ",
         "Room 2: Boon · 1 × Room 0 (Rate) · 2 adults per room · Room only",
         "Room 3: Chai · 1 × Room 1 (Rate)",
         "Wed 3 February 2027 – Thu 4 February 2027",

@@ -4,6 +4,7 @@
 
 use holdfast_api_types::booking::extras::Extras;
 use holdfast_api_types::message;
+use holdfast_api_types::money::Money;
 use holdfast_engine::Reader;
 use holdfast_engine::catalogue::MealPlan;
 use holdfast_engine::hold::{Line, Terms};
@@ -28,20 +29,35 @@ pub(super) fn rows(
     groups.sort_by_key(|(first, _, line)| (*first, line.delay));
     let mut rows = Vec::new();
     for &(first, last, line) in groups.iter().take(MAILED_ROOM_ROWS_MAX) {
-        let label = if first == last {
-            message!("Room {number}", number = first)
-        } else {
-            message!("Rooms {first} to {last}", first, last)
-        };
         let name = names.name_of(first).map(|name| format!("{name} · ")).unwrap_or_default();
         let value =
             format!("{name}{} × {}", last - first + 1, describe(reader, words, terms, line));
-        rows.push((label.in_language(words.0), value));
+        rows.push((label(words, first, last), value));
     }
     if groups.len() > MAILED_ROOM_ROWS_MAX {
         rows.push(row(words.t("Further rooms"), words.t("See the booking").to_owned()));
     }
     rows
+}
+
+/// The rooms that were given up, with their fees.
+pub(super) fn cancelled_rows(words: Words, terms: &Terms) -> Vec<(String, String)> {
+    let given_up = terms.stored_rooms().into_iter().flatten().filter(|it| it.is_given_up);
+    let rows = given_up.take(MAILED_ROOM_ROWS_MAX).map(|rooms| {
+        let fee = words.money(&Money::new(rooms.retained(), terms.currency));
+        let value = format!("{} · {}: {fee}", words.t("Cancelled"), words.t("Fee for changes"));
+        (label(words, rooms.numbers.start, rooms.numbers.end - 1), value)
+    });
+    rows.collect()
+}
+
+fn label(words: Words, first: u16, last: u16) -> String {
+    let label = if first == last {
+        message!("Room {number}", number = first)
+    } else {
+        message!("Rooms {first} to {last}", first, last)
+    };
+    label.in_language(words.0)
 }
 
 fn describe(reader: &Reader, words: Words, terms: &Terms, line: &Line) -> String {

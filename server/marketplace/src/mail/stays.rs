@@ -21,6 +21,7 @@ use super::letter::Event;
 use super::page::{Page, Section};
 use super::words::Words;
 use super::{Mailer, account, rooms};
+use crate::bookings::list::booked_nights;
 use crate::bookings::view::booking_view;
 
 impl Mailer {
@@ -51,6 +52,10 @@ impl Mailer {
         let mut stay = self.stay_with_names(words, &hotel, terms, &personal.extras);
         stay.rows.insert(0, row(words.t("Reference"), view.reference.clone()));
         stay.rows.insert(1, row(words.t("Guest"), personal.guest.name));
+        // The fee of a booking that has ended replaces those of its rooms.
+        if !has_ended {
+            stay.rows.extend(rooms::cancelled_rows(words, terms));
+        }
         let extras = personal.extras;
         stay.rows.extend(extras.booker_name.map(|it| row(words.t("Booked by"), it)));
         stay.rows.extend(extras.arrival_time.map(|it| row(words.t("Time of arrival"), it)));
@@ -165,7 +170,7 @@ impl Mailer {
             row(words.t("Hotel"), words.name(&draft.name)),
             row(words.t("Check-in from"), words.at(terms.check_in.date(), draft.check_in_minute)),
             row(words.t("Check-out by"), words.at(terms.check_out.date(), draft.check_out_minute)),
-            row(words.t("Nights"), terms.check_in.until(terms.check_out).count().to_string()),
+            row(words.t("Nights"), booked_nights(terms).to_string()),
         ];
         rows.extend(rooms::rows(self.app.reader(), words, terms, names));
         Section { title: words.t("Stay"), rows }
@@ -219,7 +224,7 @@ fn heading(words: Words, event: Event, is_for_hotel: bool) -> (&'static str, &'s
         }
         (Event::Upgraded, _) => (
             words.t("Free upgrade"),
-            words.t("Staff have upgraded a room of this booking at no charge."),
+            words.t("Staff have upgraded a room at no charge. The booking's history shows who."),
         ),
         (Event::Cancelled, _) => {
             (words.t("Booking cancelled"), words.t("This booking was cancelled."))

@@ -164,11 +164,17 @@ async fn a_guest_cancels_one_room_for_the_fee_that_was_shown_and_the_other_keeps
     guest.go(&path).await;
     guest.follow("Cancel room 1").await;
     guest.sees(&["750", "Nothing has changed yet."]);
+    guest.lacks(&["cancelling costs"]);
+    assert!(between(&guest.page, "New total", "</dd>").contains("1,500"));
+    assert!(between(&guest.page, "Fee for changes", "</dd>").contains("750"));
     guest.confirm(&[("expected_fee", "0")]).await;
     guest.sees(&["The fee has changed."]);
     guest.confirm(&[]).await;
     assert!(between(&guest.page, "id=\"room-1\"", "</article>").contains("750"));
     guest.lacks(&["Change room 1", "Cancel room 1"]);
+    guest.sees(&["Besides that, the fee for changes"]);
+    assert!(between(&guest.page, "cancelling costs", "</li>").contains("750"));
+    guest.lacks(&["Cancellation fee"]);
 
     guest.follow("Change details or requests").await;
     guest.sees(&["Guest in room 2"]);
@@ -211,6 +217,8 @@ async fn the_desk_moves_a_guest_in_house_and_untouched_forms_change_nothing() {
         desk.sees(&["Room 1 (Tue 12 Jan – Thu 14 Jan)"]);
     }
     desk.lacks(&["(Sun 10 Jan – Tue 12 Jan)"]);
+    desk.go(&scene.portal("/desk")).await;
+    desk.sees(&["1 × Room 0, 1 × Room 0 (Sun 10 Jan – Tue 12 Jan) → Room 1"]);
 
     for link in ["Change room 2", "Change dates or rooms"] {
         desk.go(&scene.portal(&path)).await;
@@ -228,6 +236,39 @@ async fn the_desk_moves_a_guest_in_house_and_untouched_forms_change_nothing() {
         desk.sees(&["The booking is changed."]);
     }
     assert_eq!(scene.read(&path).await["total"]["amount"], 1_800_000);
+    scene.app.close().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn today_follows_the_dates_of_each_room() {
+    let scene = Scene::open(true).await;
+    let path = scene.book("2027-01-10").await;
+    let hotel = scene.app.partner("chain");
+    let early = json!({"check_out": "2027-01-11"});
+    hotel.patch(&format!("/v1{path}/rooms/1"), &early).await.expect(200);
+    let late = json!({"check_in": "2027-01-12"});
+    hotel.patch(&format!("/v1{path}/rooms/2"), &late).await.expect(200);
+    let mut desk = scene.colleague("staff").await;
+    desk.go(&scene.portal(&path)).await;
+    desk.send("/check-in", &[]).await;
+    desk.sees(&["3 nights", "cancel that room first"]);
+    desk.lacks(&["/check-out"]);
+
+    // At 10:00 on the 11th and the 12th, and at 01:00 and 06:00 on the 13th.
+    for (hours, expected) in [
+        (24, [false, true, false]),
+        (24, [true, false, true]),
+        (15, [true, false, true]),
+        (5, [false, false, true]),
+    ] {
+        scene.app.wait(hours * 3_600);
+        desk.go(&scene.portal("/desk")).await;
+        let listed = ["arrivals", "departures", "in-house"].map(|id| {
+            between(&desk.page, &format!("id=\"{id}\""), "</section>").contains("3 nights")
+        });
+        assert_eq!(listed, expected, "{}", desk.page);
+        desk.lacks(&["/check-out"]);
+    }
     scene.app.close().await;
 }
 
@@ -252,6 +293,8 @@ async fn staff_sell_a_closed_night_at_an_agreed_price_and_limited_roles_get_less
     desk.lacks(&["Send the confirmation again"]);
     assert_eq!(scene.only_booking().await["total"]["amount"], 120_000);
     desk.follow("Change room 1").await;
+    desk.preview(&[("/check_out", "2027-01-12"), overrides, GUESTS_WISH]).await;
+    desk.sees(&["The agreed price does not apply"]);
     desk.preview(&[
         ("/check_out", "2027-01-12"),
         ("/agreed_total", "2,100"),
@@ -259,6 +302,7 @@ async fn staff_sell_a_closed_night_at_an_agreed_price_and_limited_roles_get_less
         GUESTS_WISH,
     ])
     .await;
+    desk.lacks(&["The agreed price does not apply"]);
     desk.confirm(&[]).await;
     let booking = scene.only_booking().await;
     assert_eq!(booking["total"]["amount"], 210_000);

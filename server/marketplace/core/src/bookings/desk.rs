@@ -106,6 +106,8 @@ pub struct Steps {
     pub can_undo: bool,
     /// The guest is in the hotel, and this is their last day or a later one.
     pub is_leaving: bool,
+    /// The guest cannot check out, because a room is still to arrive.
+    pub awaits_room: bool,
     /// The day of the next step has passed.
     pub is_late: bool,
 }
@@ -130,6 +132,7 @@ impl Steps {
             },
             Status::CheckedIn => Self {
                 is_leaving: terms.check_out <= today,
+                awaits_room: !timing.allows_check_out(),
                 is_late: terms.check_out < today,
                 ..usual
             },

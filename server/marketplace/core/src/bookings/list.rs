@@ -13,9 +13,12 @@ use holdfast_api_types::principal::Credential;
 use holdfast_engine::Night;
 use holdfast_engine::booking::{Booking, Status};
 use holdfast_engine::catalogue::Hotel;
+use holdfast_engine::hold::Terms;
+use holdfast_engine::limits::NIGHT_END_MINUTE;
 use holdfast_engine::state::arrivals::Dates;
 use holdfast_engine::stay::Stay;
 
+use super::desk::Steps;
 use super::view::show_booking;
 use crate::app::{App, OnBehalfOf};
 use crate::limits::LISTED_BOOKINGS_MAX;
@@ -100,6 +103,29 @@ impl App {
         lists
     }
 
+    /// Today's lists without the check-ins and check-outs that are done. Run it as bulk work.
+    pub fn desk_lists(&self, hotel: &Hotel, today: Night) -> DayLists {
+        let mut lists = DayLists::default();
+        let now = self.now_ms();
+        for booking in self.bookings_at(hotel, Dates { to: today, ..Dates::ALL }) {
+            if booking.status == Status::CheckedIn {
+                let stays = room_stays(&booking, today);
+                // A later room has no check-in of its own, so it is expected until its first night ends.
+                let arrives = stays.iter().any(|it| {
+                    (booking.terms.check_in.plus(1)..=today).contains(&it.check_in)
+                        && now < hotel.zone.instant(it.check_in.plus(1), NIGHT_END_MINUTE)
+                });
+                let leaves = stays.iter().any(|it| it.check_out == today);
+                lists.arrivals.extend(arrives.then(|| Arc::clone(&booking)));
+                lists.departures.extend(leaves.then(|| Arc::clone(&booking)));
+                lists.in_house.extend(stays.iter().any(|it| it.contains(today)).then_some(booking));
+            } else if Steps::of(self, hotel, &booking).can_be_no_show {
+                lists.arrivals.push(booking);
+            }
+        }
+        lists
+    }
+
     /// All of a hotel's bookings that match the query, whatever its page. Run it as bulk work.
     pub fn all_hotel_bookings(
         &self,
@@ -123,6 +149,12 @@ impl App {
             self.reader().booking(id).filter(|it| it.terms.check_in == check_in)
         })
     }
+}
+
+/// The number of nights on which a booking has a room. There can be gaps between its rooms.
+pub fn booked_nights(terms: &Terms) -> usize {
+    let has_room = |night: &Night| terms.dated_lines().any(|(stay, _)| stay.contains(*night));
+    terms.stay().dates().filter(has_room).count()
 }
 
 /// The dates on which the rooms of a booking are occupied. Guests who are overdue have still to leave.

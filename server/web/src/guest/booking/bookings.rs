@@ -114,7 +114,7 @@ pub async fn page(ctx: PageContext, Id(id): Id<BookingId>) -> Answer {
         receipts,
         rooms: RoomList::of(&ctx, &caller, stored, Some(&found)),
         retained: stored.balance().retained,
-        policy: policy(&ctx, &booking.policy),
+        policy: policy(&ctx, booking),
         is_new: ctx.param("new").is_some() && booking.status == BookingStatus::Confirmed,
         is_own,
         may_change: is_own && found.is_active(),
@@ -150,7 +150,7 @@ impl Page<'_> {
             let amount = ended.fee.amount.min(self.retained.0);
             let earlier = Money { amount, ..ended.fee.clone() };
             facts = facts.row(ctx.t("Cancellation fee"), ctx.money(&ended.fee));
-            facts = facts.unless_zero(ctx, ctx.t("Of that, from an earlier change"), &earlier);
+            facts = facts.unless_zero(ctx, ctx.t("Of that, the fee for changes"), &earlier);
         }
         let payment = &booking.payment;
         let by_hand = payment.to_refund.as_ref().map_or(0, |open| open.amount);
@@ -170,7 +170,8 @@ impl Page<'_> {
             return facts.unless_zero(ctx, ctx.t("Still to pay"), &payment.owed_by_guest);
         };
         facts
-            .scheduled_and_retained(ctx, balance)
+            .scheduled(ctx, balance)
+            .unless_zero(ctx, ctx.t("Fee for changes"), &balance.retained)
             .unless_zero(ctx, ctx.t("To pay now"), &balance.due)
             .unless_zero(ctx, ctx.t("To pay at the hotel"), &balance.at_hotel)
     }

@@ -34,8 +34,7 @@ pub async fn page(ctx: PageContext, Id(id): Id<BookingId>) -> Answer {
     let amount = |amount: Amount| ctx.amount(amount, found.booking.terms.currency);
     let mut money = Facts::default().row(ctx.t("Cancellation fee"), amount(fee));
     if let Some(balance) = &booking.balance {
-        money =
-            money.unless_zero(&ctx, ctx.t("Of that, from an earlier change"), &balance.retained);
+        money = money.unless_zero(&ctx, ctx.t("Of that, the fee for changes"), &balance.retained);
     }
     let money = match owed {
         Amount::ZERO => money.total(ctx.t("You get back"), amount(refund)),

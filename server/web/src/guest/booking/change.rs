@@ -11,9 +11,12 @@ use std::sync::Arc;
 
 use holdfast_api_types::booking::BookingView;
 use holdfast_api_types::change::{ChangeBody, ChangeDraft};
+use holdfast_api_types::money::Money;
 use holdfast_api_types::principal::Principal;
 use holdfast_api_types::room::RoomChangeBody;
+use holdfast_engine::Night;
 use holdfast_engine::booking::Booking;
+use holdfast_engine::hold::Terms;
 use holdfast_engine::ids::BookingId;
 use holdfast_engine::money::Amount;
 use holdfast_marketplace::bookings::Visible;
@@ -56,6 +59,7 @@ struct Preview<'a> {
     summary: Summary<'a>,
     money: Facts,
     policy: Vec<String>,
+    ends_agreed_price: bool,
     /// With the new total.
     fields: StayFields,
     /// What the hotel keeps besides the new total.
@@ -182,12 +186,15 @@ impl<'a> Preview<'a> {
             1.. => ctx.t("Costs {0} more").with(amount(more)),
             _ => ctx.t("Costs {0} less").with(amount(more.saturating_neg())),
         };
+        let fee_of = |it: &Booking| Money::new(it.balance().retained, it.terms.currency);
         let mut money = Facts::default()
-            .row(ctx.t("Total until now"), amount(before))
-            .row(ctx.t("New total"), amount(changed.price_of_stay()))
+            .row(ctx.t("Total until now"), amount(found.booking.terms.total))
+            .unless_zero(ctx, ctx.t("Fee for changes until now"), &fee_of(&found.booking))
+            .row(ctx.t("New total"), amount(changed.terms.total))
+            .unless_zero(ctx, ctx.t("Fee for changes"), &fee_of(changed))
             .row(ctx.t("Price difference"), difference);
         if let Some(balance) = &after.balance {
-            money = money.scheduled_and_retained(ctx, balance).unless_zero(
+            money = money.scheduled(ctx, balance).unless_zero(
                 ctx,
                 ctx.t("To pay at the hotel"),
                 &balance.at_hotel,
@@ -202,11 +209,24 @@ impl<'a> Preview<'a> {
             };
         }
         let summary = Summary::of(ctx, &found.hotel, &changed.terms);
-        let mut policy = policy(ctx, &after.policy);
+        let mut policy = policy(ctx, after);
         policy.extend(summary.rooms.iter().find_map(|room| date_rule(ctx, room.date_changes)));
         let fields = fields.for_total(Some(&after.total));
-        Self { summary, money, policy, fields, fee: changed.balance().retained }
+        let ends_agreed_price = ends_agreed_price(&found.booking.terms, &changed.terms);
+        Self { summary, money, policy, ends_agreed_price, fields, fee: changed.balance().retained }
     }
+}
+
+/// Whether a room with an agreed price gets a night at the calendar's price.
+fn ends_agreed_price(before: &Terms, after: &Terms) -> bool {
+    after.numbered_rooms().iter().any(|rooms| {
+        before.room(rooms.numbers.start).is_some_and(|old| {
+            let is_new =
+                |date: Night| old.dated_nights().all(|(day, it)| day != date || it.is_agreed);
+            old.nights.iter().any(|night| night.is_agreed)
+                && rooms.dated_nights().any(|(date, night)| !night.is_agreed && is_new(date))
+        })
+    })
 }
 
 impl Page<'_> {

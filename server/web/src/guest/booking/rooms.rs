@@ -104,7 +104,7 @@ pub fn room_facts(ctx: &PageContext, booking: &Booking, room: &Rooms) -> Vec<Str
     let is_settled = matches!(booking.status, Status::Cancelled(_) | Status::NoShow(_));
     if !is_settled && (room.is_given_up || room.retained() > Amount::ZERO) {
         let fee = ctx.amount(room.retained(), booking.terms.currency);
-        facts.push(format!("{}: {fee}", ctx.t("Cancellation fee")));
+        facts.push(format!("{}: {fee}", ctx.t("Fee for changes")));
     }
     facts
 }

@@ -1,13 +1,13 @@
 //! A stay as guests read it: hotel, dates, rooms, the parts of its price, and what cancelling costs.
 //!
-//! It words what the API's views say, and calculates no price or fee.
+//! It words what the API's views say, and applies no rule about prices or fees.
 
 use std::collections::BTreeMap;
 use std::iter::repeat_n;
 use std::sync::Arc;
 
 use askama::filters::HtmlSafe;
-use holdfast_api_types::booking::BalanceView;
+use holdfast_api_types::booking::{BalanceView, BookingView};
 use holdfast_api_types::error::PaymentError;
 use holdfast_api_types::error::refused::product_ids;
 use holdfast_api_types::hold::draft::HoldDraft;
@@ -23,6 +23,7 @@ use holdfast_engine::limits::HOLD_TTL_S_DEFAULT;
 use holdfast_engine::stay::Stay;
 use holdfast_engine::zone::Zone;
 use holdfast_marketplace::Error;
+use holdfast_marketplace::bookings::list::booked_nights;
 use holdfast_marketplace::holds::preview::HoldPreview;
 use jiff::Timestamp;
 
@@ -38,6 +39,8 @@ pub struct Summary<'a> {
     pub ctx: &'a PageContext,
     pub hotel: Arc<Hotel>,
     pub stay: Stay,
+    /// The number of its nights that have a room.
+    pub nights: usize,
     pub rooms: Vec<Room>,
     /// The numbers of the rooms in the order of the lines, once they are held.
     pub numbers: Option<Vec<u16>>,
@@ -80,7 +83,7 @@ impl<'a> Summary<'a> {
     /// A hold or a booking, as it was sold.
     pub fn of(ctx: &'a PageContext, hotel: &Arc<Hotel>, terms: &Terms) -> Self {
         let summary = Self::of_lines(ctx, hotel, terms.stay(), terms.into(), &terms.zone(hotel));
-        Self { numbers: Some(terms.room_order()), ..summary }
+        Self { nights: booked_nights(terms), numbers: Some(terms.room_order()), ..summary }
     }
 
     pub fn of_lines(
@@ -106,7 +109,8 @@ impl<'a> Summary<'a> {
                 ..room
             }
         });
-        Self { ctx, hotel: Arc::clone(hotel), stay, rooms: rooms.collect(), numbers: None }
+        let nights = stay.nights().into();
+        Self { ctx, hotel: Arc::clone(hotel), stay, nights, rooms: rooms.collect(), numbers: None }
     }
 
     /// The rooms of a request to hold at today's prices, and whether they can be had.
@@ -119,7 +123,9 @@ impl<'a> Summary<'a> {
             let room = Room::of(ctx, line.rate_plan, line.quantity, line.adults, &line.children);
             Room { quote, ..room }
         });
-        Ok((Self { ctx, hotel, stay: draft.stay, rooms: rooms.collect(), numbers: None }, state))
+        let stay = draft.stay;
+        let nights = stay.nights().into();
+        Ok((Self { ctx, hotel, stay, nights, rooms: rooms.collect(), numbers: None }, state))
     }
 
     /// Each room once, with its number and the line on which it begins. Those lines come first.
@@ -155,7 +161,7 @@ impl<'a> Summary<'a> {
     pub fn dates(&self) -> String {
         let ctx = self.ctx;
         let stay = self.stay;
-        format!("{} · {}", ctx.stay(stay.check_in, stay.check_out), ctx.nights(stay.nights()))
+        format!("{} · {}", ctx.stay(stay.check_in, stay.check_out), ctx.nights(self.nights))
     }
 
     fn check_in_time(&self) -> String {
@@ -176,7 +182,7 @@ impl<'a> Summary<'a> {
         let ctx = self.ctx;
         let amounts = &price.amounts;
         Facts::default()
-            .row(ctx.t("Rooms, {0}").with(ctx.nights(self.stay.nights())), ctx.money(&amounts.room))
+            .row(ctx.t("Rooms, {0}").with(ctx.nights(self.nights)), ctx.money(&amounts.room))
             .unless_zero(ctx, ctx.t("Service charge"), &amounts.service_charge)
             .unless_zero(ctx, ctx.t("VAT"), &amounts.vat)
             .unless_zero(ctx, ctx.t("Provincial fee"), &amounts.provincial_fee)
@@ -208,7 +214,8 @@ impl<'a> Summary<'a> {
             let total = quote.amounts.total.clone();
             let fee_after = if tiers.is_empty() { Money { amount: 0, ..total } } else { total };
             let name = (self.rooms.len() > 1).then_some(room.name.as_str());
-            let mut sentences = policy(self.ctx, &PolicyView { tiers, fee_after });
+            let mut sentences =
+                fee_sentences(self.ctx, &PolicyView { tiers, fee_after }, &quote.amounts.total);
             sentences.extend(date_rule(self.ctx, room.date_changes));
             (name, sentences)
         });
@@ -216,8 +223,23 @@ impl<'a> Summary<'a> {
     }
 }
 
+/// What cancelling a booking's remaining rooms costs. The fee for changes is named apart from that.
+pub fn policy(ctx: &PageContext, booking: &BookingView) -> Vec<String> {
+    let retained = booking.balance.as_ref().map(|it| &it.retained).filter(|it| it.amount > 0);
+    let mut policy = booking.policy.clone();
+    for fee in policy.tiers.iter_mut().map(|it| &mut it.fee).chain([&mut policy.fee_after]) {
+        fee.amount = fee.amount.saturating_sub(retained.map_or(0, |it| it.amount)).max(0);
+    }
+    let mut sentences = fee_sentences(ctx, &policy, &booking.total);
+    if let Some(fee) = retained {
+        let text = ctx.t("Besides that, the fee for changes of {0} remains.");
+        sentences.push(text.with(ctx.money(fee)));
+    }
+    sentences
+}
+
 /// One sentence for each fee from now on.
-pub fn policy(ctx: &PageContext, policy: &PolicyView) -> Vec<String> {
+fn fee_sentences(ctx: &PageContext, policy: &PolicyView, total: &Money) -> Vec<String> {
     let now = ctx.state.now_ms();
     let after = &policy.fee_after;
     let ahead = policy.tiers.iter().filter(|it| time_of(&it.until.0.to_string()) >= now);
@@ -233,6 +255,7 @@ pub fn policy(ctx: &PageContext, policy: &PolicyView) -> Vec<String> {
         .collect();
     sentences.push(match (after.amount, sentences.is_empty()) {
         (0, _) => ctx.t("Cancel for free until check-in.").to_owned(),
+        (fee, true) if fee < total.amount => ctx.t("Cancelling costs {0}.").with(ctx.money(after)),
         (_, true) => ctx.t("Not refundable: cancelling costs {0}.").with(ctx.money(after)),
         (_, false) => ctx.t("After that, cancelling costs {0}.").with(ctx.money(after)),
     });
@@ -330,14 +353,14 @@ impl Facts {
         if money.amount == 0 { self } else { self.row(name, ctx.money(money)) }
     }
 
-    /// Adds what a card is charged later, and what earlier changes have retained.
+    /// Adds what a card is charged later.
     #[must_use]
-    pub fn scheduled_and_retained(mut self, ctx: &PageContext, balance: &BalanceView) -> Self {
+    pub fn scheduled(mut self, ctx: &PageContext, balance: &BalanceView) -> Self {
         if let (Some(amount), Some(on)) = (&balance.scheduled, &balance.scheduled_on) {
             let name = ctx.t("Charged to the card on {0}").with(ctx.date(on));
             self = self.row(name, ctx.money(amount));
         }
-        self.unless_zero(ctx, ctx.t("Not refunded, by the cancellation policy"), &balance.retained)
+        self
     }
 }
 

@@ -80,8 +80,14 @@ impl<'a> Item<'a> {
         };
         let offer =
             offer.map(|it| (it.terms.id.to_string(), instant::local(it.expires_ms, &hotel.zone)));
-        let summary =
-            Summary { ctx, hotel, stay: record.wish.stay, rooms: rooms.collect(), numbers: None };
+        let summary = Summary {
+            ctx,
+            hotel,
+            stay: record.wish.stay,
+            nights: record.wish.stay.nights().into(),
+            rooms: rooms.collect(),
+            numbers: None,
+        };
         Ok(Self { entry, summary, is_open: record.is_open(), offer })
     }
 

@@ -16,6 +16,7 @@ use holdfast_engine::catalogue::Hotel;
 use holdfast_engine::money::Amount;
 use holdfast_marketplace::bookings::Visible;
 use holdfast_marketplace::bookings::desk::{Steps, no_show_fee};
+use holdfast_marketplace::bookings::list::booked_nights;
 use holdfast_marketplace::bookings::view::current_booking;
 use holdfast_marketplace::receipts::Receipts;
 
@@ -136,6 +137,10 @@ impl Page<'_> {
         self.view.guest.as_ref().map_or(ctx.t("Erased guest"), |guest| &guest.name)
     }
 
+    fn nights(&self) -> String {
+        self.ctx.nights(booked_nights(&self.booking.terms))
+    }
+
     fn tone(&self) -> &'static str {
         tone(self.view.status)
     }
@@ -164,8 +169,10 @@ impl Page<'_> {
 
     fn questions(&self) -> Vec<Question> {
         let ctx = self.ctx;
-        let is_early =
-            self.is_open && self.view.status == BookingStatus::CheckedIn && !self.steps.is_leaving;
+        let is_early = self.is_open
+            && self.view.status == BookingStatus::CheckedIn
+            && !self.steps.is_leaving
+            && !self.steps.awaits_room;
         let early = is_early.then(|| Question {
             step: "check-out",
             label: ctx.t("Check out early"),

@@ -8,6 +8,7 @@ use holdfast_engine::hold::{Line, Terms};
 use holdfast_engine::ids::{BookingId, RoomTypeIx};
 use holdfast_engine::money::Amount;
 use holdfast_marketplace::bookings::desk::Steps;
+use holdfast_marketplace::bookings::list::booked_nights;
 
 use crate::guest::booking::summary::own_dates;
 use crate::prelude::*;
@@ -39,10 +40,23 @@ impl<'a> Stay<'a> {
         self.booking.status.into()
     }
 
+    fn nights(&self) -> String {
+        self.ctx.nights(booked_nights(&self.booking.terms))
+    }
+
+    /// Each room once, with an arrow where its guests move.
     fn rooms(&self) -> String {
-        let lines = self.booking.terms.lines.iter();
-        let lines = lines.map(|it| line_label(self.ctx, &self.booking.terms, it));
-        lines.collect::<Vec<_>>().join(", ")
+        let ctx = self.ctx;
+        let terms = &self.booking.terms;
+        let mut labels = Vec::new();
+        for rooms in terms.numbered_rooms().iter().filter(|it| !it.is_given_up) {
+            let parts = rooms.segments().map(|(part, night, _)| {
+                let dates = own_dates(ctx, part, terms.stay());
+                format!("{}{dates}", room_name(ctx, night.room_type))
+            });
+            labels.push(format!("{} × {}", rooms.count(), parts.collect::<Vec<_>>().join(" → ")));
+        }
+        labels.join(", ")
     }
 
     fn unpaid(&self) -> Option<String> {

@@ -1,6 +1,7 @@
 //! The front desk's day: who arrives, who leaves, who stays, and which money needs a person.
 //!
-//! **Invariant:** a guest who is checked in stays on this page until somebody checks them out.
+//! **Invariant:** a guest who is checked in stays on this page until somebody checks them out,
+//! except on the days between two rooms of their booking.
 
 use std::sync::Arc;
 
@@ -8,11 +9,9 @@ use holdfast_api_types::limits::PAGE_MAX;
 use holdfast_api_types::page::Paging;
 use holdfast_api_types::payment::OpenPayment;
 use holdfast_engine::Night;
-use holdfast_engine::booking::{Booking, Status};
+use holdfast_engine::booking::Booking;
 use holdfast_engine::catalogue::Hotel;
 use holdfast_engine::ids::HotelId;
-use holdfast_engine::state::arrivals::Dates;
-use holdfast_marketplace::bookings::desk::Steps;
 use holdfast_marketplace::waits;
 
 use super::stays::Stay;
@@ -61,41 +60,38 @@ pub async fn page(ctx: PageContext, Id(id): Id<HotelId>) -> Answer {
 }
 
 fn lists(ctx: &PageContext, hotel: &Hotel, today: Night) -> [List; 3] {
-    let list =
-        |id, title, none, search| List { id, title, none, search, count: 0, bookings: Vec::new() };
+    let list = |id, title, none, search, mut bookings: Vec<Arc<Booking>>| {
+        let count = bookings.len();
+        bookings.truncate(DESK_ROWS_MAX);
+        List { id, title, none, search, count, bookings }
+    };
     let arriving = format!("status=confirmed&to={today}");
     let inside = "status=checked_in";
     let leaving = format!("{inside}&on=departure&to={today}");
-    let mut arrivals =
-        list("arrivals", ctx.t("Arrivals"), ctx.t("Nobody else arrives today."), arriving);
-    let mut departures =
-        list("departures", ctx.t("Departures"), ctx.t("Nobody else leaves today."), leaving);
-    let mut staying = list(
-        "in-house",
-        ctx.t("In house"),
-        ctx.t("Nobody is checked in for tonight."),
-        inside.to_owned(),
-    );
-    let reader = ctx.state.reader();
-    for (check_in, id) in
-        reader.bookings_of_hotel(hotel.ix, Dates { to: today, ..Dates::ALL }, None)
-    {
-        let Some(booking) = reader.booking(id).filter(|it| it.terms.check_in == check_in) else {
-            continue;
-        };
-        let steps = Steps::of(&ctx.state.app, hotel, &booking);
-        let list = match booking.status {
-            Status::Confirmed if steps.can_be_no_show => &mut arrivals,
-            Status::CheckedIn if steps.is_leaving => &mut departures,
-            Status::CheckedIn => &mut staying,
-            _ => continue,
-        };
-        list.count += 1;
-        if list.count <= DESK_ROWS_MAX {
-            list.bookings.push(booking);
-        }
-    }
-    [arrivals, departures, staying]
+    let found = ctx.state.desk_lists(hotel, today);
+    [
+        list(
+            "arrivals",
+            ctx.t("Arrivals"),
+            ctx.t("Nobody else arrives today."),
+            arriving,
+            found.arrivals,
+        ),
+        list(
+            "departures",
+            ctx.t("Departures"),
+            ctx.t("Nobody else leaves today."),
+            leaving,
+            found.departures,
+        ),
+        list(
+            "in-house",
+            ctx.t("In house"),
+            ctx.t("Nobody is checked in for tonight."),
+            inside.to_owned(),
+            found.in_house,
+        ),
+    ]
 }
 
 impl Page<'_> {

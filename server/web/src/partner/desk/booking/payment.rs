@@ -44,7 +44,7 @@ impl Page<'_> {
             vec![(ctx.t("Fee"), self.amount(account.price))]
         } else {
             let retained = self.booking.balance().retained;
-            self.rows([(ctx.t("Not refunded, by the cancellation policy"), retained)])
+            self.rows([(ctx.t("Fee for changes"), retained)])
         };
         rows.extend(self.rows([
             (ctx.t("Goodwill"), account.goodwill),

@@ -89,7 +89,7 @@ impl Served {
     /// Continues with the state that a start would load.
     fn restart(&mut self) {
         let captured = records(self.world.writer.capture().unwrap(), || {});
-        let (mut writer, reader) = load(&captured).unwrap();
+        let (writer, reader) = load(&captured).unwrap();
         for block in writer.generations().numbers().flat_map(blocks_of) {
             let names = self.files[&block].iter().flat_map(|row| row.names().each());
             assert!(writer.index_cold_blocks(&[(block, names.collect())], 0));

@@ -42,6 +42,9 @@ pub const OVERLAY_NIGHTS_PER_PARTNER_MAX: usize = 1_000_000;
 pub const PRICE_MAX: i64 = u32::MAX as i64;
 /// Lines of one hold.
 pub const HOLD_LINES_MAX: usize = 16;
+/// Guests of one room times nights, up to which a line keeps what each guest has added to the price.
+/// Beyond that, the plan's supplements at the first change count.
+pub const LINE_SUPPLEMENTS_MAX: usize = 2_048;
 /// Lines of a changed booking.
 pub const BOOKING_LINES_MAX: usize = 64;
 /// Nights of a changed booking's rooms, also those that were given up. Equal neighbours count once.

@@ -16,7 +16,7 @@ pub use self::night::RoomNight;
 pub(crate) use self::night::{reprice, total};
 use super::account::beyond;
 use crate::catalogue::policy::Priced;
-use crate::catalogue::{DateChanges, Deposit, MealPlan, Policy, RatePlanDraft};
+use crate::catalogue::{DateChanges, Deposit, Policy, RatePlanDraft};
 use crate::civil::{LogTimeMs, Night};
 use crate::codec::PerNight;
 use crate::few::Few;
@@ -53,14 +53,12 @@ pub struct Conditions {
     /// Of the policy's tiers. A booking of 0.1.0 has none until it changes.
     pub deadlines: Few<LogTimeMs, 2>,
     pub deposit: Deposit,
-    /// See [`crate::hold::Line::meals`].
-    pub meals: Option<MealPlan>,
     pub date_changes: DateChanges,
     /// The rooms of its line as that was sold, which share a fixed fee or deposit.
     pub sold_with: Range<u16>,
 }
 
-stored!(Conditions { policy, deadlines, sold_with, meals, date_changes } tagged {} { deposit });
+stored!(Conditions { policy, deadlines, sold_with, date_changes } tagged {} { deposit });
 
 impl Conditions {
     /// Those of a plan as it is now, without deadlines.
@@ -69,7 +67,6 @@ impl Conditions {
             policy: Arc::clone(&plan.policy),
             deadlines: Few::default(),
             deposit: plan.deposit,
-            meals: Some(plan.meal_plan),
             date_changes: plan.date_changes,
             sold_with,
         }
@@ -105,9 +102,11 @@ impl Rooms {
         self.stay().dates().zip(self.nights.iter())
     }
 
-    /// Its runs of nights in one room type and rate plan, each with its dates and its first night.
+    /// Its runs of nights with the same rate plan and meals, each with its dates and its first night.
     pub fn segments(&self) -> impl Iterator<Item = (Stay, &RoomNight, &[RoomNight])> {
-        let runs = self.nights.chunk_by(|one, next| one.rate_plan == next.rate_plan);
+        let runs = self
+            .nights
+            .chunk_by(|one, next| (one.rate_plan, one.meals) == (next.rate_plan, next.meals));
         runs.scan(self.check_in, |first, nights| {
             let stay = Stay::of(*first, nights.len());
             *first = stay.check_out;

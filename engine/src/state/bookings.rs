@@ -174,7 +174,7 @@ impl Writer {
                 let rooms = rooms.unsigned_abs();
                 match before.terms.block() {
                     None if takes => {
-                        self.rewrite(room_type, stay, |cell| cell.with_sold(cell.sold() + rooms))
+                        self.rewrite(room_type, stay, |cell| cell.with_sold(cell.sold() + rooms));
                     }
                     block if takes => self.retake(block, &Demand::of(stay, [(room_type, rooms)])),
                     block => self.give_back(Returned { block, room_type, stay, rooms }, |cell| {

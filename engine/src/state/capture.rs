@@ -278,7 +278,7 @@ impl Capture {
     ) -> Result<(), E> {
         rows.captured(self.number, |page| {
             out.put_with(part, |bytes| {
-                part::encode_page(page, self.rules.has(Feature::ColdRecords), bytes)
+                part::encode_page(page, self.rules.has(Feature::ColdRecords), bytes);
             })
         })
     }
@@ -294,7 +294,7 @@ impl Capture {
             shared.holds.captured(n, |_, hold| out.put(Part::Holds, &hold.unpack()))?;
             shared.keys.captured(n, |key, answer| {
                 out.put_with(Part::Keys, |bytes| {
-                    answer.encode(*key, self.rules.has(Feature::ColdRecords), bytes)
+                    answer.encode(*key, self.rules.has(Feature::ColdRecords), bytes);
                 })
             })?;
             shared.bookings.records.captured(n, |id, packed| {

@@ -5,7 +5,6 @@
 use super::Writer;
 use super::arrivals::{Dates, On};
 use super::hotel_holds::HotelHolds;
-use crate::booking::Status;
 use crate::civil::Night;
 use crate::hold::Terms;
 use crate::ids::{BookingId, HoldId, HotelIx};
@@ -36,15 +35,16 @@ impl Writer {
     ) -> StandingStays {
         let mut found = StandingStays::default();
         let not_over = Dates { on: On::Stay, from: today, to: Night(u16::MAX) };
-        for (_, id) in self.shared.arrivals.list(hotel, not_over, None) {
-            let Some(booking) = self.shared.bookings.get(&id) else { continue };
-            let stands = matches!(booking.status, Status::Confirmed | Status::CheckedIn);
-            if stands && meant(&booking.terms) {
-                found.bookings.push(id);
-            }
-        }
-        found.bookings.sort_unstable();
-        found.bookings.truncate(NAMED_BOOKINGS_MAX);
+        let mut ids: Vec<_> =
+            self.shared.arrivals.list(hotel, not_over, None).map(|it| it.1).collect();
+        ids.sort_unstable();
+        let stands = |id: &BookingId| {
+            self.shared
+                .bookings
+                .get(id)
+                .is_some_and(|it| it.ended_ms().is_none() && meant(&it.terms))
+        };
+        found.bookings.extend(ids.into_iter().filter(stands).take(NAMED_BOOKINGS_MAX));
         let live = |(at, id)| {
             let hold = self.shared.hold(id)?;
             (hold.is_live() && hold.expires_ms == at).then_some(hold)

@@ -59,7 +59,6 @@ pub struct Changed {
     /// The new [`Booking::fee_floor`].
     pub fee_floor: Amount,
     pub fee: Fee,
-
     /// Whether a room has moved for less than today's price.
     pub is_free_upgrade: bool,
 }
@@ -97,8 +96,13 @@ impl Change<'_> {
         }
         let before = self.rooms_before();
         let edits = self.edits(&before)?;
-        let layouts = edits.rooms.into_iter().map(|(rooms, edit)| self.lay_out(rooms, &edit));
-        let layouts = layouts.collect::<Result<Vec<_>, _>>()?;
+        let mut nights = 0;
+        let layouts = edits.rooms.into_iter().map(|(rooms, edit)| {
+            let layout = self.lay_out(rooms, &edit)?;
+            nights += layout.after.nights.len();
+            if nights > BOOKING_NIGHTS_MAX { Err(Code::BookingTooLarge.into()) } else { Ok(layout) }
+        });
+        let layouts = layouts.collect::<Result<Vec<_>, Refusal>>()?;
         self.check_whole(&layouts)?;
         self.check_blockers(&layouts)?;
         let mut priced = self.priced(&layouts, true)?;
@@ -126,11 +130,12 @@ impl Change<'_> {
         let taxes = self.shared.taxes_by(terms.tax_version, province, profile, terms.check_in);
         for (rooms, line) in all.iter_mut().zip(&terms.lines) {
             rooms.conditions.deadlines = line.deadlines(terms.check_in, self.zone);
+            let tariff = self.tariff(line.rate_plan).ok();
             for night in rooms.nights.iter_mut() {
                 night.taxes.get_or_insert(taxes);
+                night.meals = night.meals.or(tariff.as_ref().map(|it| it.plan.draft.meal_plan));
             }
-            if let (None, Ok(tariff)) = (line.meals, self.tariff(line.rate_plan)) {
-                rooms.conditions.meals = Some(tariff.plan.draft.meal_plan);
+            if let Some(tariff) = tariff.filter(|_| !line.keeps_supplements() && !line.is_agreed) {
                 self.estimate_supplements(rooms, &tariff);
             }
         }
@@ -152,9 +157,6 @@ impl Change<'_> {
             Err(Code::BookingState)
         } else if stay.nights() > MAX_STAY_MAX {
             Err(Code::StayTooLong)
-        } else if layouts.iter().map(|it| it.after.nights.len()).sum::<usize>() > BOOKING_NIGHTS_MAX
-        {
-            Err(Code::BookingTooLarge)
         } else {
             Ok(())
         }

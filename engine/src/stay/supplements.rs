@@ -12,6 +12,7 @@ use crate::civil::Night;
 use crate::codec::{Decode, Encode, PerNight};
 use crate::hold::Line;
 use crate::ids::RatePlanIx;
+use crate::limits::LINE_SUPPLEMENTS_MAX;
 use crate::money::Amount;
 use crate::rates::RateWord;
 use crate::state::Shared;
@@ -105,6 +106,14 @@ impl<'a> Tariff<'a> {
     }
 }
 
+impl Line {
+    /// Those of other lines are estimated at their first change. Lines of earlier releases have no meals.
+    pub(super) fn keeps_supplements(&self) -> bool {
+        let guests = usize::from(self.adults) + self.children.len();
+        self.meals.is_some() && guests * self.quote.nightly.nights() <= LINE_SUPPLEMENTS_MAX
+    }
+}
+
 /// The supplements in the prices of new lines, without those that are 0 on every night.
 pub(crate) fn of_lines(
     shared: &Shared,
@@ -141,8 +150,7 @@ fn may_have_any(shared: &Shared, line: &Line) -> bool {
         matches!(plan.as_deref(), Some(Some(plan)) if !plan.draft.occupancy.is_flat(line.adults))
             || shared.overlays.of(line.rate_plan.0).is_some()
     };
-    // Only lines that know their meals keep supplements.
-    line.meals.is_some()
+    line.keeps_supplements()
         && !line.is_agreed
         && (!line.children.is_empty() || (line.adults > 1 && depends_on_adults()))
 }

@@ -204,7 +204,7 @@ fn a_record_lost_from_its_table_is_found() {
     found("hold lost", lose, &named("holds", "count", 5, 6));
     let sold = format!("1 sold of room type 0 {NIGHT} to {}", NIGHT.plus(1));
     let lose = |house: &mut House| {
-        house.writer.shared.bookings.remove(&house.writer.shared.bookings.get(&SOLD).unwrap())
+        house.writer.shared.bookings.remove(&house.writer.shared.bookings.get(&SOLD).unwrap());
     };
     found("booking lost", lose, &named("bookings", SOLD, sold, "no rooms"));
     found("booking lost", lose, &named("bookings", "count", 1, 2));

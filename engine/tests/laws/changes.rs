@@ -1,6 +1,5 @@
 //! What an accepted change must have made of a booking.
 
-use holdfast_engine::booking::Status;
 use holdfast_engine::booking::rooms::{Conditions, Rooms};
 use holdfast_engine::catalogue::DateChanges;
 
@@ -110,9 +109,8 @@ impl Comparison<'_> {
                 self.check(Law::PastStays, stays, "a night has changed");
             }
             for (date, _) in new_nights.range(..request.first_open) {
-                let has_overstayed = before.booking.status == Status::CheckedIn
-                    && *date >= before.booking.terms.check_out
-                    && date.plus(1) == request.first_open;
+                let has_overstayed =
+                    *date >= before.booking.terms.check_out && date.plus(1) == request.first_open;
                 let is_allowed = has_overstayed || old_nights.contains_key(date);
                 self.check(Law::PastStays, is_allowed, "a night was added");
             }
@@ -153,6 +151,13 @@ impl Comparison<'_> {
         if new.is_given_up {
             return;
         }
+        let old_nights = nights_of(old);
+        for (date, night) in new.dated_nights() {
+            let kept = old_nights.get(&date).filter(|was| was.rate_plan == night.rate_plan);
+            if let Some(meals) = kept.and_then(|was| was.meals) {
+                self.check(Law::ConditionsStay, night.meals == Some(meals), "meals");
+            }
+        }
         let is_named = request.room == Some(index);
         if request.kind == Kind::Move && Shape::of(old) != Shape::of(new) {
             self.check_move(old, new);
@@ -162,7 +167,7 @@ impl Comparison<'_> {
             let grouped = if self.hotel.has_new_rules { old } else { new };
             let as_sold = Conditions {
                 deadlines: dated.conditions.deadlines.clone(),
-                meals: old.conditions.meals.or(new.conditions.meals),
+
                 sold_with: grouped.conditions.sold_with.clone(),
                 ..old.conditions.clone()
             };
@@ -254,6 +259,9 @@ impl Comparison<'_> {
                 let listed = plan.night_total(date, &Party::of(new));
                 moved.push(MovedNight { old: was.parts.total.0, new: night.parts.total.0, listed });
                 changes_room_type &= was.room_type != night.room_type;
+                if request.is_guests_wish() {
+                    self.check(Law::GuestMove, plan.has_meals(night), "meals");
+                }
             }
         }
         if !is_hotels_move {

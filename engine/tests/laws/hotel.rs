@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use holdfast_engine::ari::{Change, Line};
 use holdfast_engine::block::{BlockDraft, BlockLine};
-use holdfast_engine::booking::rooms::Conditions;
+use holdfast_engine::booking::rooms::{Conditions, RoomNight};
 use holdfast_engine::catalogue::{
     AgeBand, AgeBands, ChildCharge, DateChanges, Deposit, HotelDraft, MealPlan, Penalty, Policy,
     RatePlanDraft, RoomTypeDraft, Tier,
@@ -87,7 +87,10 @@ impl Plan {
         conditions.policy == self.draft.policy
             && conditions.deposit == self.draft.deposit
             && conditions.date_changes == self.draft.date_changes
-            && conditions.meals.is_none_or(|meals| meals == self.draft.meal_plan)
+    }
+
+    pub fn has_meals(&self, night: &RoomNight) -> bool {
+        night.meals.is_none_or(|meals| meals == self.draft.meal_plan)
     }
 
     pub fn line(&self, party: &Party, quantity: u16) -> HoldLine {

@@ -84,16 +84,18 @@ fn other_dates(rng: &mut Rng, stay: Stay) -> (Option<Night>, Option<Night>) {
     }
 }
 
-/// The room on other dates. An added night is on the plan of the nearest night that it had.
-fn with_dates(room: &Rooms, stay: Stay) -> Option<Shape> {
+/// The room on other dates. An added night is on the plan of the nearest night that it had. On wholly
+/// other dates, its plans keep their order.
+fn with_dates(room: &Rooms, stay: Stay) -> Shape {
     let old = Shape::of(room);
     if room.is_given_up {
-        return Some(old);
+        return old;
     }
     let last = room.stay().check_out.minus(1);
-    let nights = stay.dates().map(|date| (date, old.nights[&date.clamp(room.check_in, last)]));
-    let is_clear = room.segments().count() == 1 || stay.within(room.stay()).nights() > 0;
-    is_clear.then(|| Shape { nights: nights.collect(), party: Party::of(room) })
+    let keeps_nights = stay.within(room.stay()).nights() > 0;
+    let first = if keeps_nights { stay.check_in } else { room.check_in };
+    let plans = (0..).map(|later| old.nights[&first.plus(later).clamp(room.check_in, last)]);
+    Shape { nights: stay.dates().zip(plans).collect(), party: Party::of(room) }
 }
 
 /// Lines without dates, each on the plan of its rooms' last night.
@@ -183,7 +185,7 @@ impl Request {
             return None;
         }
         let stay = old.with(self.wanted.check_in, self.wanted.check_out);
-        record.rooms.iter().map(|room| with_dates(room, stay)).collect()
+        Some(record.rooms.iter().map(|room| with_dates(room, stay)).collect())
     }
 
     fn name_lines(&mut self, rng: &mut Rng, hotel: &Hotel, record: &Record) -> Option<Vec<Shape>> {
@@ -239,9 +241,7 @@ impl Request {
         match self.kind {
             Kind::RoomDates => {
                 (change.check_in, change.check_out) = other_dates(rng, room.stay());
-                let dated = with_dates(room, room.stay().with(change.check_in, change.check_out));
-                is_clear = dated.is_some();
-                *shape = dated.unwrap_or_default();
+                *shape = with_dates(room, room.stay().with(change.check_in, change.check_out));
             }
             Kind::Move => {
                 let rate_plan = hotel.any_plan(rng).product.rate_plan;

@@ -58,7 +58,8 @@ impl Run<'_> {
                 .map(|tier| instant(room.check_in.minus(tier.until_days), tier.until_minute));
             is_right &= plan.has_conditions(&room.conditions)
                 && deadlines.eq(room.conditions.deadlines.iter().copied())
-                && room.conditions.meals.is_some() == self.hotel.has_new_rules;
+                && room.nights.iter().all(|night| plan.has_meals(night))
+                && room.nights[0].meals.is_some() == self.hotel.has_new_rules;
             let party = Party::of(room);
             let listed: i64 = hold.stay.dates().map(|date| plan.night_total(date, &party)).sum();
             let requested = hold.lines.iter().find(|line| line.rate_plan == rate_plan);

@@ -56,7 +56,6 @@ pub struct BookedRoom {
     pub check_in: u16,
     /// Adults, and the ages of children.
     pub party: (u8, Vec<u8>),
-    pub meals: Option<MealPlan>,
     pub date_changes: DateChanges,
     /// The numbers of the rooms of its line, as that was sold.
     pub sold_with: Range<u16>,
@@ -72,6 +71,7 @@ pub struct BookedNight {
     pub room_part: i64,
     pub total: i64,
     pub supplements: Vec<(Occupant, i64)>,
+    pub meals: Option<MealPlan>,
     pub is_agreed: bool,
 }
 
@@ -298,6 +298,7 @@ fn booked_room(equal: &Rooms, number: u16) -> BookedRoom {
         room_part: night.parts.room.0,
         total: night.parts.total.0,
         supplements: night.supplements.iter().map(|&(guest, amount)| (guest, amount.0)).collect(),
+        meals: night.meals,
         is_agreed: night.is_agreed,
     });
     BookedRoom {
@@ -306,7 +307,7 @@ fn booked_room(equal: &Rooms, number: u16) -> BookedRoom {
         fee_floor: equal.only(number..number + 1).fee_floor.0,
         check_in: equal.check_in.0,
         party: (equal.adults, equal.children.clone()),
-        meals: equal.conditions.meals,
+
         date_changes: equal.conditions.date_changes,
         sold_with: equal.conditions.sold_with.clone(),
         nights: nights.collect(),

@@ -107,7 +107,7 @@ impl From<draft::GuestData> for Guest {
 impl BookingBody {
     pub fn check(&self) -> Result<BookingDraft, Problem> {
         let mut check = Check::new();
-        let mut personal = Personal {
+        let personal = Personal {
             guest: self.guest.check(&mut check),
             requests: self.requests.as_ref().map(|text| check_requests(text, &mut check)),
             reads_thai: false,
@@ -133,9 +133,7 @@ impl BookingBody {
         let expected_total = check_expected(self.expected_total.as_ref(), &mut check);
         let stay = self.check_stay(expected_total.as_ref(), &mut check);
         check.finish()?;
-        if let Some(stay) = &stay {
-            personal.extras.follow_joined_lines(&stay.lines);
-        }
+
         Ok(BookingDraft {
             hold: self.hold_id.as_ref().and_then(|id| id.parse().ok()),
             expected_total: expected_total.filter(|_| stay.is_none()),

@@ -41,7 +41,7 @@ pub struct RoomView {
     pub total: Money,
     /// What it costs besides, for what the guest gave up when that was no longer free.
     pub retained: Money,
-    /// As it was sold.
+    /// Of its first night.
     pub meal_plan: MealPlan,
     /// As it was sold.
     pub date_changes: DateChanges,
@@ -59,6 +59,8 @@ pub struct RoomNightView {
     pub date: String,
     pub room_type_id: String,
     pub rate_plan_id: String,
+    /// As it was sold.
+    pub meal_plan: MealPlan,
     /// Including its share of service charge and taxes.
     pub total: Money,
 }

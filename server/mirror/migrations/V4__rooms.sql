@@ -43,7 +43,7 @@ COMMENT ON COLUMN booking_rooms.check_in IS 'Its first night.';
 COMMENT ON COLUMN booking_rooms.check_out IS 'Its booked day of departure.';
 COMMENT ON COLUMN booking_rooms.adults IS 'The number of adults.';
 COMMENT ON COLUMN booking_rooms.children IS 'The number of children.';
-COMMENT ON COLUMN booking_rooms.meal_plan IS 'As sold. Null if an earlier release did not record it.';
+COMMENT ON COLUMN booking_rooms.meal_plan IS 'Of its first night, as sold. Null if an earlier release did not record it.';
 COMMENT ON COLUMN booking_rooms.agreed_price IS 'Whether staff have agreed its price.';
 COMMENT ON COLUMN booking_rooms.total_minor IS
     'With service charge and taxes; 0 once it is given up. The rooms add up to the booking''s total.';

@@ -108,7 +108,6 @@ impl PublicIds {
             Event::BookingChanged(booking) => {
                 let what = match booking.status {
                     booking::Status::Confirmed => What::BookingChanged,
-
                     booking::Status::CheckedIn => What::BookingCheckedIn,
                     booking::Status::CheckedOut(_) => What::BookingCheckedOut,
                     booking::Status::Cancelled(_) => What::BookingCancelled,

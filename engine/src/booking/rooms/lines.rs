@@ -72,7 +72,6 @@ impl Terms {
                     policy: Arc::clone(&line.policy),
                     deadlines: line.deadlines.clone(),
                     deposit: line.deposit,
-                    meals: line.meals,
                     date_changes: line.date_changes,
                     sold_with: numbers,
                 },
@@ -108,7 +107,7 @@ impl Terms {
 fn gather(all: &[Rooms], check_in: Night) -> Option<Vec<Gathered>> {
     let mut lines: Vec<Gathered> = Vec::new();
     for rooms in all.iter().filter(|rooms| !rooms.is_given_up) {
-        let Conditions { policy, deadlines, deposit, meals, date_changes, .. } = &rooms.conditions;
+        let Conditions { policy, deadlines, deposit, date_changes, .. } = &rooms.conditions;
         let mut deposits =
             spread(rooms, rooms.deposit_due(), matches!(deposit, Deposit::Nights(_)));
         let tiers = policy.tiers.iter().zip(deadlines);
@@ -127,7 +126,7 @@ fn gather(all: &[Rooms], check_in: Night) -> Option<Vec<Gathered>> {
                 deposit: *deposit,
                 deadlines: deadlines.clone(),
                 delay: stay.check_in.0.checked_sub(check_in.0)?,
-                meals: *meals,
+                meals: first.meals,
                 date_changes: *date_changes,
                 is_agreed: nights.iter().any(|night| night.is_agreed),
             };

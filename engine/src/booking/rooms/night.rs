@@ -4,6 +4,7 @@
 //! **Invariant**: `price + extra − discount` is the total if prices are inclusive, else the room part.
 
 use crate::booking::account::beyond;
+use crate::catalogue::MealPlan;
 use crate::hold::Line;
 use crate::ids::{RatePlanIx, RoomTypeIx};
 use crate::money::{Amount, split};
@@ -15,6 +16,8 @@ use crate::stored;
 pub struct RoomNight {
     pub room_type: RoomTypeIx,
     pub rate_plan: RatePlanIx,
+    /// See [`Line::meals`].
+    pub meals: Option<MealPlan>,
     /// As listed for the adults.
     pub price: Amount,
     /// What the children add.
@@ -31,14 +34,19 @@ pub struct RoomNight {
     pub is_agreed: bool,
 }
 
-stored!(RoomNight { room_type, rate_plan, price, extra, discount, inclusive, taxes, parts, supplements } tagged {} { is_agreed });
+stored!(RoomNight { room_type, rate_plan, meals, price, extra, discount, inclusive, taxes, parts, supplements } tagged {} { is_agreed });
 
 impl RoomNight {
     /// A night that has no price yet.
-    pub(crate) fn unpriced(room_type: RoomTypeIx, rate_plan: RatePlanIx) -> Self {
+    pub(crate) fn unpriced(
+        room_type: RoomTypeIx,
+        rate_plan: RatePlanIx,
+        meals: Option<MealPlan>,
+    ) -> Self {
         Self {
             room_type,
             rate_plan,
+            meals,
             price: Amount::ZERO,
             extra: Amount::ZERO,
             discount: Amount::ZERO,
@@ -74,7 +82,7 @@ impl RoomNight {
             taxes,
             parts,
             is_agreed: line.is_agreed,
-            ..Self::unpriced(line.room_type, line.rate_plan)
+            ..Self::unpriced(line.room_type, line.rate_plan, line.meals)
         };
         shares.zip(listed).map(night).collect()
     }

@@ -170,7 +170,9 @@ impl ColdIndex {
                 );
             }
             slots.iter().for_each(|slot| {
-                prefetch_lines::<Slot, 1>(part.slots.as_ptr().wrapping_add(part.home_of(slot.mark)))
+                prefetch_lines::<Slot, 1>(
+                    part.slots.as_ptr().wrapping_add(part.home_of(slot.mark)),
+                );
             });
             slots.into_iter().for_each(|slot| part.add(slot, firsts));
         }

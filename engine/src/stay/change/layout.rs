@@ -147,7 +147,7 @@ impl Change<'_> {
         if adds_past { Err(Code::StayInPast.into()) } else { Ok(()) }
     }
 
-    /// An added night has the plan of the nearest night that the room has, unless it is moved.
+    /// An added night has the plan and meals of the nearest night that the room has, unless it is moved.
     fn night_of(
         &self,
         before: &Rooms,
@@ -155,7 +155,10 @@ impl Change<'_> {
         date: Night,
         today: Night,
     ) -> Result<(RoomNight, Source), Code> {
-        let position = usize::from(date.0.saturating_sub(before.check_in.0));
+        // On wholly other dates, its guests change rooms after as many nights as before.
+        let keeps_nights = edit.stay.within(before.stay()).nights() > 0;
+        let first = if keeps_nights { before.check_in } else { edit.stay.check_in };
+        let position = usize::from(date.0.saturating_sub(first.0));
         let nearest = before.nights.get(position).or(before.nights.last());
         let own = nearest.filter(|_| before.stay().contains(date));
         let moved = edit.moves.iter().rfind(|it| it.from.is_none_or(|from| from <= date));
@@ -173,12 +176,15 @@ impl Change<'_> {
             return Err(Code::NotFound);
         }
         let room_type = tariff.room_type.ix;
+        let sold = nearest.filter(|it| it.rate_plan == rate_plan).and_then(|it| it.meals);
+        let unpriced =
+            RoomNight::unpriced(room_type, rate_plan, sold.or(Some(tariff.plan.draft.meal_plan)));
         Ok(match own {
             Some(own) if self.is_hotels_move() => {
                 (RoomNight { room_type, rate_plan, ..own.clone() }, Source::MovedByHotel)
             }
-            Some(_) => (RoomNight::unpriced(room_type, rate_plan), Source::Moved),
-            None => (RoomNight::unpriced(room_type, rate_plan), Source::Added),
+            Some(_) => (unpriced, Source::Moved),
+            None => (unpriced, Source::Added),
         })
     }
 
@@ -213,7 +219,6 @@ impl Change<'_> {
         if let Some((night, _)) = other.filter(|_| !self.is_hotels_move()) {
             let new =
                 Conditions::of(&self.tariff(night.rate_plan)?.plan.draft, after.numbers.clone());
-
             let date_changes = if self.has_fixed_dates(before) {
                 DateChanges::WhileFree
             } else {

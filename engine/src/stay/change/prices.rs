@@ -49,7 +49,7 @@ impl Change<'_> {
                 price,
                 taxes,
                 is_agreed: true,
-                ..RoomNight::unpriced(night.room_type, night.rate_plan)
+                ..RoomNight::unpriced(night.room_type, night.rate_plan, night.meals)
             };
         }
         reprice(&mut open)
@@ -100,7 +100,7 @@ impl Change<'_> {
                     .zip(amounts)
                     .filter(|it| it.1 > Amount::ZERO)
                     .collect(),
-                ..RoomNight::unpriced(night.room_type, night.rate_plan)
+                ..RoomNight::unpriced(night.room_type, night.rate_plan, night.meals)
             };
             nights.push(night);
         }

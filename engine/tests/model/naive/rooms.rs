@@ -29,7 +29,6 @@ pub struct Room {
     party: (u8, Vec<u8>),
     policy: Policy,
     deposit: Deposit,
-    meals: Option<MealPlan>,
     date_changes: DateChanges,
     /// The numbers of the rooms that share a fee or a deposit.
     sold_with: Range<u16>,
@@ -41,6 +40,7 @@ struct RoomNight {
     date: u16,
     room_type: u32,
     rate_plan: u32,
+    meals: Option<MealPlan>,
     /// As listed for the adults.
     price: i64,
     /// What the children add.
@@ -66,6 +66,7 @@ impl RoomNight {
             date,
             room_type,
             rate_plan,
+            meals: None,
             price: 0,
             extra: 0,
             discount: 0,
@@ -87,6 +88,7 @@ impl RoomNight {
             date: check_in + at as u16,
             room_type: line.room_type,
             rate_plan: line.rate_plan,
+            meals: line.meals,
             price: price.listed[at] - line.extras[at],
             extra: line.extras[at],
             discount: price.listed[at] - discounted,
@@ -111,7 +113,9 @@ impl Room {
 
     /// Its runs of nights on one plan, each with its dates and its first night.
     fn segments(&self) -> Vec<(Range<u16>, &RoomNight)> {
-        let runs = self.nights.chunk_by(|one, next| one.rate_plan == next.rate_plan);
+        let runs = self
+            .nights
+            .chunk_by(|one, next| (one.rate_plan, one.meals) == (next.rate_plan, next.meals));
         runs.map(|run| (run[0].date..run[0].date + run.len() as u16, &run[0])).collect()
     }
 
@@ -155,6 +159,7 @@ impl Room {
             room_part: night.room_part,
             total: night.total,
             supplements: night.supplements.clone(),
+            meals: night.meals,
             is_agreed: night.is_agreed,
         });
         BookedRoom {
@@ -163,7 +168,7 @@ impl Room {
             fee_floor: self.fee_floor,
             check_in: self.check_in,
             party: self.party.clone(),
-            meals: self.meals,
+
             date_changes: self.date_changes,
             sold_with: self.sold_with.clone(),
             nights: nights.collect(),
@@ -189,7 +194,7 @@ impl Hold {
                 party: line.party.clone(),
                 policy: line.policy.clone(),
                 deposit: line.deposit,
-                meals: line.meals,
+
                 date_changes: line.date_changes,
                 sold_with: numbers.clone(),
                 nights: nights.clone(),

@@ -1,5 +1,7 @@
 //! A request to book after its validation, with the personal data that a booking stores.
 
+use std::borrow::Cow;
+
 use holdfast_engine::codec::{Appended, Encode, Widened};
 use holdfast_engine::ids::HoldId;
 use serde::{Deserialize, Serialize};
@@ -105,6 +107,15 @@ pub struct PaymentMeans {
 }
 
 impl BookingDraft {
+    /// What its booking keeps: the names are in the order of the rooms' numbers.
+    pub fn personal_by_rooms(&self) -> Cow<'_, Personal> {
+        let mut personal = Cow::Borrowed(&self.personal);
+        if let Some(stay) = self.stay.as_ref().filter(|_| personal.extras.room_guests.is_some()) {
+            personal.to_mut().extras.follow_joined_lines(&stay.lines);
+        }
+        personal
+    }
+
     /// The meaning of the request; equal if and only if two requests ask for the same.
     pub fn meaning(&self) -> impl Encode + use<> {
         // A retry may ask for its reply in another language.

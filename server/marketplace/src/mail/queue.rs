@@ -176,7 +176,7 @@ impl Mailer {
         let (id, event) = match what {
             What::BookingConfirmed(it) => (it.after.id, Event::Confirmed),
             // The owners learn of each one, however often the booking has changed.
-            What::BookingChanged(it) if is_free_upgrade(&it.after) => {
+            What::BookingChanged(it) | What::BookingCheckedIn(it) if is_free_upgrade(&it.after) => {
                 let letter = |event, owner| Content::Booking { id: it.after.id, event, owner };
                 let to_guest = is_mailed_change(it).then(|| letter(Event::Changed, None));
                 let owners = self.owners(hotel).into_iter();
@@ -212,8 +212,7 @@ fn is_free_upgrade(booking: &Booking) -> bool {
     booking.decision.as_ref().is_some_and(|decision| decision.free_upgrade)
 }
 
-/// The feed names an undone check-in like a change and, before [`Feature::Rooms`], a change during
-/// the stay like a check-in.
+/// The feed names an undone check-in like a change, and a change during the stay like a check-in.
 fn is_mailed_change(Changed { after, before }: &Changed<Booking>) -> bool {
     let is_checked_in = |booking: &Booking| matches!(booking.status, BookingStatus::CheckedIn);
     let is_check_in_or_undo = is_checked_in(after) != before.as_ref().is_some_and(is_checked_in);

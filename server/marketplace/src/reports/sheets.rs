@@ -37,7 +37,8 @@ pub fn bookings(
     query: &DeskQuery,
     language: Language,
 ) -> Result<Sheet, Error> {
-    let found: Vec<_> = app.all_hotel_bookings(hotel, query).take(SHEET_BOOKINGS_MAX + 1).collect();
+    let found: Vec<_> =
+        app.all_hotel_bookings(hotel, query).take(SHEET_BOOKINGS_MAX + 1).map(|it| it.id).collect();
     if found.len() > SHEET_BOOKINGS_MAX {
         let detail = message!(
             "A file has at most {most} bookings. Choose fewer dates.",
@@ -55,7 +56,7 @@ pub fn bookings(
         (Id, "id"),
     ];
     let mut sheet = Sheet::new("bookings", &columns);
-    for booking in found {
+    for booking in found.into_iter().filter_map(|id| app.reader().booking(id)) {
         let view = show_booking(app, hotel, &booking);
         let names = view.room_guests.as_deref().unwrap_or_default();
         sheet.push(&view, &rooms(app, &booking, names, language), booking.terms.currency);

@@ -86,7 +86,7 @@ table! {
     check_out: Date = room.stay().check_out,
     adults: Int4 = room.adults,
     children: Int4 = room.children.len(),
-    meal_plan: Text = room.conditions.meals.map(MealPlan::from).and_then(word),
+    meal_plan: Text = room.nights.first().and_then(|it| word(MealPlan::from(it.meals?))),
     agreed_price: Bool = room.nights.iter().any(|night| night.is_agreed),
     total_minor: Int8 = room.total(),
     retained_minor: Int8 = room.retained(),

@@ -94,7 +94,6 @@ impl Form {
             }
             Self::Holds(list) => list.iter().for_each(|it| state.holds.prefetch(&it.terms.id)),
             Self::Keys(list) => list.iter().for_each(|it| state.keys.prefetch(&it.0)),
-
             Self::Hotels(_)
             | Self::Bookings(_)
             | Self::GuestKeys(_)

@@ -107,8 +107,10 @@ impl Change<'_> {
     /// The booking's rooms, with what earlier rules did not keep.
     fn rooms_before(&self) -> Vec<Room> {
         let mut rooms = self.booking.hold.numbered_rooms();
-        for room in rooms.iter_mut().filter(|room| room.meals.is_none()) {
-            room.meals = Some(self.model.plans[room.nights[0].rate_plan as usize].draft.meal_plan);
+        for room in rooms.iter_mut().filter(|room| room.nights[0].meals.is_none()) {
+            for night in &mut room.nights {
+                night.meals = Some(self.model.plans[night.rate_plan as usize].draft.meal_plan);
+            }
             self.estimate_supplements(room);
         }
         if self.booking.hold.rooms.is_empty() {

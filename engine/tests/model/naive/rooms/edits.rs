@@ -268,7 +268,6 @@ impl Change<'_> {
             party: party(line),
             policy: plan.policy.as_ref().clone(),
             deposit: plan.deposit,
-            meals: Some(plan.meal_plan),
             date_changes: plan.date_changes,
             sold_with,
             nights: Vec::new(),

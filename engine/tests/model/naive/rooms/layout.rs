@@ -147,7 +147,9 @@ impl Change<'_> {
     }
 
     fn night_of(&self, room: &Room, edit: &Edit, date: u16) -> Result<(RoomNight, Source), Code> {
-        let nearest = room.nights.iter().min_by_key(|night| night.date.abs_diff(date));
+        let keeps_nights = room.nights.iter().any(|night| edit.stay.contains(&night.date));
+        let like = if keeps_nights { date } else { room.check_in + (date - edit.stay.start) };
+        let nearest = room.nights.iter().min_by_key(|night| night.date.abs_diff(like));
         let own = nearest.filter(|night| night.date == date);
         let rate_plan = match edit.moves.iter().rfind(|(from, _)| *from <= date) {
             Some(&(_, rate_plan)) => rate_plan,
@@ -163,8 +165,12 @@ impl Change<'_> {
         if plan.removed || self.model.room_types[room_type as usize].removed {
             return Err(Code::NotFound);
         }
-        let unpriced =
+        let mut unpriced =
             RoomNight::unpriced(date, room_type, rate_plan, self.shares_today(edit.stay.start));
+        unpriced.meals = match nearest {
+            Some(night) if night.rate_plan == rate_plan => night.meals,
+            _ => Some(plan.draft.meal_plan),
+        };
         Ok(match own {
             Some(own) if self.is_hotels_move() => {
                 (RoomNight { room_type, rate_plan, ..own.clone() }, Source::MovedByHotel)
@@ -184,7 +190,7 @@ impl Change<'_> {
         let Some(at) = last_on_other_plan.filter(|_| !self.is_hotels_move()) else { return };
         let room = &mut layout.after;
         let plan = &self.model.plans[room.nights[at].rate_plan as usize].draft;
-        room.meals = Some(plan.meal_plan);
+
         room.policy = plan.policy.as_ref().clone();
         room.deposit = plan.deposit;
         room.sold_with = layout.peers.clone();

@@ -92,9 +92,9 @@ fn agree(layout: &mut Layout, agreed: i64) -> Result<(), Code> {
         return Err(Code::PriceOutOfRange);
     }
     for (&at, price) in open.iter().zip(evenly(rest, open.len())) {
-        let RoomNight { date, room_type, rate_plan, shares, .. } = room.nights[at];
+        let RoomNight { date, room_type, rate_plan, meals, shares, .. } = room.nights[at];
         let unpriced = RoomNight::unpriced(date, room_type, rate_plan, shares);
-        room.nights[at] = RoomNight { price, is_agreed: true, ..unpriced };
+        room.nights[at] = RoomNight { meals, price, is_agreed: true, ..unpriced };
     }
     room.reprice(&open);
     Ok(())
@@ -146,7 +146,7 @@ impl Change<'_> {
         let positions = layout.positions(sources);
         let mut kept: Vec<_> = room.nights.iter().map(|night| Some(night.discount)).collect();
         for &at in &positions {
-            let RoomNight { date, room_type, rate_plan, .. } = room.nights[at];
+            let RoomNight { date, room_type, rate_plan, meals, .. } = room.nights[at];
             let plan = &self.model.plans[rate_plan as usize].draft;
             let listed = self.model.rate(rate_plan, date).price?;
             room.nights[at] = RoomNight {
@@ -154,6 +154,7 @@ impl Change<'_> {
                 extra: money::extra(&self.hotel.draft, plan, &room.party.1),
                 inclusive: plan.tax_inclusive,
                 supplements: self.model.sold_supplements(rate_plan, date, &self.guests(&room)),
+                meals,
                 ..RoomNight::unpriced(date, room_type, rate_plan, self.shares_today(room.check_in))
             };
             kept[at] = None;

@@ -313,7 +313,7 @@ impl Purchase<'_> {
         // So whatever a provider says about the intent finds its booking.
         let intent = payment.intent;
         let booking = BookingId(payment.intent);
-        let guest = self.by.app.seal(booking, &self.draft.personal);
+        let guest = self.by.app.seal(booking, &self.draft.personal_by_rooms());
         Verb::Confirm(Confirm {
             hold,
             booking,

@@ -7,7 +7,7 @@ use holdfast_api_types::error::{Error, Thing};
 use holdfast_api_types::money::{Expected, Money};
 use holdfast_api_types::room::{GiveUpDraft, RoomDraft, RoomNightView, RoomView};
 
-use holdfast_engine::booking::rooms::Rooms;
+use holdfast_engine::booking::rooms::{RoomNight, Rooms};
 use holdfast_engine::booking::{Booking, Status};
 use holdfast_engine::ids::BookingId;
 use holdfast_engine::money::split;
@@ -75,16 +75,21 @@ fn status_of(
 
 fn room_view(reader: &Reader, booking: &Booking, room: &Rooms, status: BookingStatus) -> RoomView {
     let money = |amount| Money::new(amount, booking.terms.currency);
+    let meals = |night: &RoomNight| {
+        let of_plan = || Some(reader.rate_plan(night.rate_plan)?.draft.meal_plan);
+        night.meals.or_else(of_plan).map(Into::into).unwrap_or_default()
+    };
     let nights = room.dated_nights().filter(|_| !room.is_given_up).map(|(date, night)| {
         let ids = product_ids(reader, night.room_type, night.rate_plan);
         RoomNightView {
             date: date.to_string(),
             room_type_id: ids.room_type.map(|id| id.to_string()).unwrap_or_default(),
             rate_plan_id: ids.rate_plan.map(|id| id.to_string()).unwrap_or_default(),
+            meal_plan: meals(night),
             total: money(night.parts.total),
         }
     });
-    let of_plan = || Some(reader.rate_plan(room.nights.first()?.rate_plan)?.draft.meal_plan);
+
     RoomView {
         number: room.numbers.start,
         status,
@@ -95,7 +100,7 @@ fn room_view(reader: &Reader, booking: &Booking, room: &Rooms, status: BookingSt
         check_out: room.stay().check_out.to_string(),
         total: money(room.total()),
         retained: money(room.retained()),
-        meal_plan: room.conditions.meals.or_else(of_plan).map(Into::into).unwrap_or_default(),
+        meal_plan: room.nights.first().map(meals).unwrap_or_default(),
         date_changes: room.conditions.date_changes.into(),
         agreed: room.nights.iter().any(|night| night.is_agreed),
         nights: nights.collect(),

@@ -13,7 +13,7 @@ use futures_util::future::BoxFuture;
 use futures_util::stream::FuturesUnordered;
 use holdfast_engine::Event;
 use holdfast_engine::booking::Booking;
-use holdfast_engine::booking::ledger::Step;
+use holdfast_engine::booking::ledger::{Kind, Step};
 use holdfast_engine::civil::LogTimeMs;
 use holdfast_engine::ids::BookingId;
 use holdfast_replication::Follower;
@@ -103,6 +103,12 @@ fn unsettled(app: &App) -> Box<dyn Iterator<Item = BookingId> + Send + '_> {
 
 fn changed(event: &Event) -> Option<BookingId> {
     match event {
+        // A booking is busy until its capture, and is then looked at anyway.
+        Event::Paid { booking, step }
+            if booking.payment.steps().get(usize::from(*step))?.kind == Kind::Capture =>
+        {
+            None
+        }
         Event::Booked(booking)
         | Event::BookingChanged(booking)
         | Event::BookingCancelled(booking)

@@ -87,9 +87,8 @@ pub fn room_facts(ctx: &PageContext, booking: &Booking, room: &Rooms) -> Vec<Str
     for (part, night, _) in room.segments() {
         let room_type = reader.room_type(night.room_type);
         let name = room_type.as_ref().map_or("", |it| ctx.name(&it.draft.name));
-        let plan = reader
-            .rate_plan(night.rate_plan)
-            .map(|plan| plan_words(ctx, &plan, room.conditions.meals));
+        let plan =
+            reader.rate_plan(night.rate_plan).map(|plan| plan_words(ctx, &plan, night.meals));
         facts.push(format!("{name}{} · {}", own_dates(ctx, part, stay), plan.unwrap_or_default()));
     }
     let dates = ctx.stay(stay.check_in, stay.check_out);

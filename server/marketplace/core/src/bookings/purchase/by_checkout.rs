@@ -17,7 +17,7 @@ impl Purchase<'_> {
     pub(super) async fn await_guest(&self, hold: HoldId, payment: Payment) -> Result<(), Error> {
         let app = self.by.app;
         let intent = payment.intent;
-        let guest = app.seal(BookingId(intent), &self.draft.personal);
+        let guest = app.seal(BookingId(intent), &self.draft.personal_by_rooms());
         // To the engine, every long wait for money is one for a transfer.
         let wait = AwaitTransfer {
             hold,

@@ -75,7 +75,7 @@ impl Purchase<'_> {
         let city = Gazetteer::get().province(hotel.draft.province).map_or("", |it| it.name_en);
         let name = &hotel.draft.name.en;
         let code = Code { payee: &payee, amount, reference: &reference, name, city }.text();
-        let guest = app.seal(id, &self.draft.personal);
+        let guest = app.seal(id, &self.draft.personal_by_rooms());
         let now = app.now_ms();
         let wait = AwaitTransfer {
             hold: terms.id,

@@ -89,7 +89,7 @@ usage: bench [OPTION...] [NAME...]
             must be on the disk to be measured, not in memory
   --plots   a directory for charts of the comparisons (http, targets), as SVG
   --binary  the `holdfast` that `targets`, `lasting` and `scale` measure [default: the server in this program]
-  --beside  a second one, whose figures `targets` prints beside those of the first
+  --beside  a second one, whose figures `targets` and `scale-bookings` print beside those of the first
   --released
             an optimised build of e0886f9d, for the row that compares with it
   --keep    a directory in which `scale` keeps its data, so that its next run need not load it

@@ -6,7 +6,6 @@
 use std::sync::atomic::Ordering;
 
 use crate::codec;
-use crate::ids::UserId;
 use crate::limits::{HOTELS_CEILING, RATE_PLANS_CEILING, RECORDS_CEILING, ROOM_TYPES_CEILING};
 use crate::refusal::Code;
 use crate::registry::{CAPACITIES, Key, Value};
@@ -173,6 +172,10 @@ impl Writer {
     pub(crate) fn check_guest(&self, guest: u128) -> Result<(), Code> {
         let keys = &self.shared.guest_keys;
         let is_full = self.shared.has(Feature::Capacities) && keys.len() >= self.bounds.guests;
-        if is_full && !keys.contains(&UserId(guest)) { Err(Code::CapacityReached) } else { Ok(()) }
+        if is_full && keys.look(guest, |_| ()).is_none() {
+            Err(Code::CapacityReached)
+        } else {
+            Ok(())
+        }
     }
 }

@@ -29,8 +29,10 @@ pub enum Name {
 }
 
 impl Name {
+    /// Files have it, so it never changes.
     #[inline]
-    pub(crate) fn digest(self) -> u128 {
+    #[must_use]
+    pub fn digest(self) -> u128 {
         let (seed, bits) = match self {
             Self::Key(key) => (0, key),
             Self::Hold(id) => (1, id.0),

@@ -138,7 +138,11 @@ impl Writer {
             .wrapping_add(self.digest_cold()),
             references: self.digest_references(),
             sources: Sum::of_table(&shared.sources, |name, seq| (name.clone(), *seq)),
-            guest_keys: Sum::of_table(&shared.guest_keys, |guest, keys| (*guest, keys.unpack())),
+            guest_keys: {
+                let mut sum = Sum::default();
+                shared.guest_keys.for_each(|guest, keys| sum.add(&(guest, keys)));
+                sum.total
+            },
             taxes: Sum::of(shared.taxes().entries().iter().copied()),
             blocks: self.digest_blocks(),
             waitlist: self.digest_waitlist(),

@@ -8,7 +8,7 @@ use xxhash_rust::xxh3::xxh3_64_with_seed;
 use crate::booking::Booking;
 use crate::codec;
 use crate::command::Principal;
-use crate::ids::HotelIx;
+use crate::ids::{BookingId, HotelIx};
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Lookup(pub u64);
@@ -38,12 +38,16 @@ impl Lookup {
 
     /// All that find this booking.
     pub fn of(booking: &Booking) -> impl Iterator<Item = Self> + use<> {
+        std::iter::once(Self::of_id(booking.id)).chain(Self::of_guest(booking))
+    }
+
+    #[inline]
+    pub(crate) fn of_id(id: BookingId) -> Self {
+        Self(xxh3_64_with_seed(&id.reference_digits(), 1))
+    }
+
+    pub(crate) fn of_guest(booking: &Booking) -> impl Iterator<Item = Self> + use<> {
         let guest = booking.principal.is_guest().then(|| Self::principal(booking.principal));
-        [
-            Self(xxh3_64_with_seed(&booking.id.reference_digits(), 1)),
-            Self::address(booking.guest.guest),
-        ]
-        .into_iter()
-        .chain(guest)
+        std::iter::once(Self::address(booking.guest.guest)).chain(guest)
     }
 }

@@ -56,7 +56,7 @@ pub enum Feature {
     /// A booking is made of numbered rooms, which keep what they were sold with and change one by one.
     /// Staff agree prices and override restrictions, and a plan can fix the dates.
     Rooms,
-    /// Snapshots have packed bookings, and blocks of cold records begin with their names.
+    /// Snapshots have packed bookings, guests' data is abbreviated, and blocks of cold records begin with digests.
     PackedFiles,
 }
 

@@ -5,7 +5,7 @@
 //! file   | magic "HFCOLD\r\n" | version u16 | entry × 64 | frame × 64 |
 //! entry  | length of the frame u64 | its XXH3-64, seeded with the block's number, u64 |
 //! frame  | zstd of: preface | group … |
-//! preface| length u64 | group … |      from version 2 on; its rows are cut off after their names
+//! preface| length u64 | the digest of each name, u128 … |      from version 2 on
 //! group  | length u64 | rows u64 | the first byte of each row, then the second of each, … |
 //! row    | names | the engine's row |
 //! ```
@@ -76,14 +76,18 @@ impl ArchiveSegment {
         Ok((segment, file))
     }
 
-    fn read_block(
+    fn checked<T>(&self, read: io::Result<Option<T>>) -> Result<T, ArchiveSegmentError> {
+        read.map_err(|error| self.failed(error))?.ok_or_else(|| self.damaged())
+    }
+
+    /// Each block of a generation, with the digests of its names.
+    fn read_digests(
         &self,
         file: &mut dyn Input,
-        block: u64,
-        wanted: Wanted,
-    ) -> Result<ColdBlock, ArchiveSegmentError> {
-        let read = ColdBlock::read_only(wanted, file, block, COLD_BLOCK_BYTES_MAX);
-        read.map_err(|error| self.failed(error))?.ok_or_else(|| self.damaged())
+        generation: u64,
+    ) -> Result<Vec<(u64, Vec<u128>)>, ArchiveSegmentError> {
+        let of_block = |block| Ok((block, self.checked(digests_in(file, block))?));
+        blocks_of(generation).map(of_block).collect()
     }
 }
 
@@ -97,33 +101,72 @@ fn contents_of(rows: &[Row], has_preface: bool) -> Vec<u8> {
     }
     let mut contents = Vec::new();
     if has_preface {
-        let mut preface = Vec::new();
-        put_groups(&by_length, Names::BYTES_MAX, &mut preface);
-        contents.extend((preface.len() as u64).to_le_bytes());
-        contents.extend(preface);
+        let names = rows.iter().flat_map(|row| row.names().each());
+        let preface: Vec<_> = names.map(|name| name.digest().to_le_bytes()).collect();
+        contents.extend((preface.as_flattened().len() as u64).to_le_bytes());
+        contents.extend(preface.as_flattened());
     }
-    put_groups(&by_length, usize::MAX, &mut contents);
+    for (length, rows) in by_length {
+        contents.reserve(16 + rows.len());
+        contents.extend((length as u64).to_le_bytes());
+        contents.extend(((rows.len() / length) as u64).to_le_bytes());
+        for column in 0..length {
+            contents
+                .extend(rows.chunks_exact(length).map(|row| row.get(column).map_or(0, |it| *it)));
+        }
+    }
     contents
 }
 
-fn put_groups(by_length: &BTreeMap<usize, Vec<u8>>, columns_max: usize, groups: &mut Vec<u8>) {
-    for (&length, rows) in by_length {
-        let columns = length.min(columns_max);
-        let count = rows.len() / length;
-        groups.reserve(16 + columns * count);
-        groups.extend((columns as u64).to_le_bytes());
-        groups.extend((count as u64).to_le_bytes());
-        for column in 0..columns {
-            groups.extend(rows.chunks_exact(length).map(|row| row.get(column).map_or(0, |it| *it)));
+/// A frame whose checksum is right.
+struct Frame {
+    preface: Option<Vec<u8>>,
+    groups: io::Take<zstd::Decoder<'static, io::Cursor<Vec<u8>>>>,
+}
+
+impl Frame {
+    /// `None` if the file is damaged.
+    fn read(file: &mut dyn Input, block: u64, bytes_max: u64) -> io::Result<Option<Self>> {
+        let mut read_at = |offset: u64, length: u64| {
+            let mut bytes =
+                Vec::with_capacity(usize::try_from(length).unwrap_or_default().min(BLOCK_BYTES));
+            file.seek(SeekFrom::Start(offset))?;
+            Read::take(&mut *file, length).read_to_end(&mut bytes)?;
+            io::Result::Ok(bytes)
+        };
+        let head = read_at(0, HEAD_BYTES)?;
+        let Ok([offset, length, sum]) = entry_of(&head, block) else {
+            return Ok(None);
+        };
+        let frame = read_at(offset, length.min(bytes_max))?;
+        if xxh3_64_with_seed(&frame, block) != sum {
+            return Ok(None);
         }
+        let mut groups = zstd::Decoder::with_buffer(io::Cursor::new(frame))?.take(bytes_max + 1);
+        let mut preface = head.starts_with(START_WITH_PREFACES).then(Vec::new);
+        if let Some(preface) = &mut preface {
+            let mut length = [0; 8];
+            groups.read_exact(&mut length)?;
+            groups.by_ref().take(u64::from_le_bytes(length)).read_to_end(preface)?;
+        }
+        Ok(Some(Self { preface, groups }))
+    }
+
+    fn into_block(mut self) -> io::Result<Option<ColdBlock>> {
+        let mut groups = Vec::new();
+        self.groups.read_to_end(&mut groups)?;
+        Ok(if self.groups.limit() == 0 { None } else { ColdBlock::of(groups) })
     }
 }
 
-/// What is read of a block.
-#[derive(Clone, Copy, PartialEq, Eq)]
-enum Wanted {
-    Names,
-    Rows,
+fn digests_in(file: &mut dyn Input, block: u64) -> io::Result<Option<Vec<u128>>> {
+    let Some(frame) = Frame::read(file, block, COLD_BLOCK_BYTES_MAX)? else { return Ok(None) };
+    Ok(match &frame.preface {
+        Some(preface) => {
+            Some(preface.as_chunks().0.iter().copied().map(u128::from_le_bytes).collect())
+        }
+        None => frame.into_block()?.map(|rows| rows.names().map(Name::digest).collect()),
+    })
 }
 
 /// A block that was read from its file and checked.
@@ -151,43 +194,7 @@ impl Place {
 impl ColdBlock {
     /// `None` if the file is damaged, or the block has more than `bytes_max` bytes.
     pub fn read(file: &mut dyn Input, block: u64, bytes_max: u64) -> io::Result<Option<Self>> {
-        Self::read_only(Wanted::Rows, file, block, bytes_max)
-    }
-
-    fn read_only(
-        wanted: Wanted,
-        file: &mut dyn Input,
-        block: u64,
-        bytes_max: u64,
-    ) -> io::Result<Option<Self>> {
-        let mut read_at = |offset: u64, length: u64| {
-            let mut bytes =
-                Vec::with_capacity(usize::try_from(length).unwrap_or_default().min(BLOCK_BYTES));
-            file.seek(SeekFrom::Start(offset))?;
-            Read::take(&mut *file, length).read_to_end(&mut bytes)?;
-            io::Result::Ok(bytes)
-        };
-        let head = read_at(0, HEAD_BYTES)?;
-        let Ok([offset, length, sum]) = entry_of(&head, block) else {
-            return Ok(None);
-        };
-        let frame = read_at(offset, length.min(bytes_max))?;
-        if xxh3_64_with_seed(&frame, block) != sum {
-            return Ok(None);
-        }
-        let mut groups = Vec::new();
-        let mut decoder = zstd::Decoder::with_buffer(frame.as_slice())?.take(bytes_max + 1);
-        if head.starts_with(START_WITH_PREFACES) {
-            let mut length = [0; 8];
-            decoder.read_exact(&mut length)?;
-            decoder.by_ref().take(u64::from_le_bytes(length)).read_to_end(&mut groups)?;
-            if wanted == Wanted::Names {
-                return Ok(Self::of(groups));
-            }
-            groups.clear();
-        }
-        decoder.read_to_end(&mut groups)?;
-        Ok(if decoder.limit() == 0 { None } else { Self::of(groups) })
+        Frame::read(file, block, bytes_max)?.map_or(Ok(None), Frame::into_block)
     }
 
     fn of(groups: Vec<u8>) -> Option<Self> {
@@ -246,10 +253,8 @@ impl Shelf {
         block: u64,
     ) -> Result<ColdBlock, ArchiveSegmentError> {
         let opened = self.files().open(&self.segment_path(segment));
-        segment.read_block(
-            &mut *opened.map_err(|error| segment.failed(error))?,
-            block,
-            Wanted::Rows,
+        segment.checked(
+            opened.and_then(|mut file| ColdBlock::read(&mut *file, block, COLD_BLOCK_BYTES_MAX)),
         )
     }
 
@@ -273,17 +278,7 @@ impl Shelf {
                     let mut file = opened.map_err(|error| segment.failed(error))?;
                     left -= 1;
                     readers.push(scope.spawn(move || {
-                        let names_in = |block| {
-                            Ok((
-                                block,
-                                segment
-                                    .read_block(&mut *file, block, Wanted::Names)?
-                                    .names()
-                                    .collect(),
-                            ))
-                        };
-                        let blocks =
-                            blocks_of(generation).map(names_in).collect::<Result<Vec<_>, _>>()?;
+                        let blocks = segment.read_digests(&mut *file, generation)?;
                         writer
                             .index_cold_blocks(&blocks, left)
                             .then_some(())

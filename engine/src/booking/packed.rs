@@ -48,9 +48,9 @@ struct Sold {
 fn visit(id: BookingId, booking: &mut Booking, visitor: &mut impl Visitor) {
     let guest = Arc::make_mut(&mut booking.guest);
     let payment = &mut booking.payment;
-    let key = visitor.sealed(&mut guest.bytes);
+    let key = visitor.bytes(&mut guest.bytes, 0);
     visitor.wide(&mut guest.guest, 0);
-    visitor.text(&mut payment.provider_reference);
+    visitor.reference(&mut payment.provider_reference);
     // An id begins with the time at which it was made.
     let created = visitor.number(&mut booking.created_ms, LogTimeMs((id.0 >> 80) as u64));
     let changed = visitor.number(&mut booking.changed_ms, created);
@@ -75,7 +75,7 @@ fn visit(id: BookingId, booking: &mut Booking, visitor: &mut impl Visitor) {
         for step in &mut ledger.steps {
             visitor.number(&mut step.at_ms, created);
             visitor.number(&mut step.amount, paid);
-            visitor.text(&mut step.reference);
+            visitor.reference(&mut step.reference);
         }
         visitor.number(&mut ledger.authorised, paid);
     }
@@ -108,13 +108,17 @@ fn visit_terms(terms: &mut Terms, booked: LogTimeMs, visitor: &mut impl Visitor)
     visitor.number(&mut terms.hotel.0, 0);
     visitor.number(&mut terms.created_ms, booked);
     let booked_on = Night(u16::try_from(booked.0 / DAY_MS).unwrap_or_default());
+    let start_ms = |night: Night| u64::from(night.0) * DAY_MS;
+    let before = start_ms(terms.check_in);
     let check_in = visitor.number(&mut terms.check_in, booked_on);
+    // Deadlines move with the arrival, so a shape has their distances from it.
+    let shift = start_ms(terms.check_in).wrapping_sub(before);
     let mut sold = Sold { owner, check_out: check_in, total: Amount::ZERO };
     for line in terms.lines.iter_mut() {
         let room_type = visitor.number(&mut line.room_type.0, 0);
         visitor.number(&mut line.rate_plan.0, room_type);
         for deadline in line.deadlines.iter_mut() {
-            visitor.number(deadline, LogTimeMs(u64::from(check_in.0) * DAY_MS));
+            deadline.0 = deadline.0.wrapping_add(shift);
         }
         let quote = &mut line.quote;
         let mut listed = Amount::ZERO;
@@ -127,15 +131,16 @@ fn visit_terms(terms: &mut Terms, booked: LogTimeMs, visitor: &mut impl Visitor)
         });
         visitor.number(&mut quote.discount, Amount::ZERO);
         let mut sum = visitor.number(&mut quote.room, listed);
-        for part in [&mut quote.service, &mut quote.vat, &mut quote.fee] {
-            sum = sum.saturating_add(visitor.number(part, Amount::ZERO));
+        let usual = [(&mut quote.service, 10), (&mut quote.vat, 7), (&mut quote.fee, 0)];
+        for (part, percent) in usual {
+            sum = sum.saturating_add(visitor.number(part, Amount(sum.0 / 100 * percent)));
         }
         let total = visitor.number(&mut quote.total, sum);
         sold.total = sold.total.saturating_add(total.saturating_mul(line.quantity.into()));
         sold.check_out = line.stay(check_in).check_out;
     }
     if let Some(links) = &mut terms.links {
-        links.client_reference.iter_mut().for_each(|text| visitor.text(text));
+        links.client_reference.iter_mut().for_each(|text| visitor.text(text, 0));
         if let Some(taken) = &mut links.promo {
             visitor.number(&mut taken.off, Amount::ZERO);
         }

@@ -13,7 +13,6 @@ use crate::archive::{self, Archived};
 use crate::booking::Booking;
 use crate::civil::{LogTimeMs, Night};
 use crate::event::Event;
-use crate::ids::BookingId;
 use crate::rules::Feature;
 
 impl Writer {
@@ -28,24 +27,27 @@ impl Writer {
         let mut left = max as usize;
         let mut archived = 0;
         while left > 0 {
-            let take = || self.check_outs.take_through(last);
+            let id_at = |place| self.shared.bookings.id_at(place);
+            let take = || self.check_outs.take_through(last, id_at);
             let due: Vec<_> = std::iter::from_fn(take).take(left.min(COMMANDS_AHEAD)).collect();
             if due.is_empty() {
                 break;
             }
             left -= due.len();
-            self.prefetch_bookings(&due);
-            for id in due {
+            let due =
+                Vec::from_iter(due.into_iter().filter_map(|place| Some((id_at(place)?, place))));
+            due.iter().for_each(|(id, _)| self.shared.bookings.records.prefetch(id));
+            for (id, place) in due {
                 // Verification reports an index entry without a booking; here it is skipped.
                 let Some(booking) = self.shared.bookings.get(&id) else { continue };
                 if self.must_stay(&booking) {
-                    self.check_outs.hold_back(booking.terms.check_out, id);
+                    self.check_outs.hold_back(booking.terms.check_out, id, place);
                     left += 1;
                 } else if self.shared.has(Feature::ForgottenArrivals)
                     && closed_ms(&booking).is_some_and(|at| at.night() >= first)
                 {
                     // It was closed late. Its mails still need it, and the desk may have made a mistake.
-                    self.check_outs.postpone(booking.terms.check_out, id);
+                    self.check_outs.postpone(booking.terms.check_out, id, place);
                     left += 1;
                 } else {
                     self.archive(booking);
@@ -77,13 +79,6 @@ impl Writer {
         let terms = &booking.terms;
         self.shared.arrivals.remove(terms.hotel, terms.stay(), booking.id);
         self.events.push(Event::BookingArchived(booking));
-    }
-
-    /// Prefetches bookings that are about to be archived.
-    fn prefetch_bookings(&self, bookings: &[BookingId]) {
-        let table = &self.shared.bookings.records;
-        bookings.iter().for_each(|id| table.prefetch(id));
-        bookings.iter().for_each(|id| table.prefetch_record(id));
     }
 
     /// The number of bookings ever archived, and their digest.

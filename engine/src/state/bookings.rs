@@ -186,10 +186,12 @@ impl Writer {
         let terms = &changed.terms;
         self.move_promo(&before.terms, terms);
         self.check_outs.release(changed.id);
-        if terms.check_out != before.terms.check_out {
+        if terms.check_out != before.terms.check_out
+            && let Some(place) = self.shared.bookings.place_of(changed.id)
+        {
             self.keep_reference(terms, Some(changed.id));
-            self.check_outs.remove(before.terms.check_out, changed.id);
-            self.check_outs.add(terms.check_out, changed.id);
+            self.check_outs.remove(before.terms.check_out, changed.id, place);
+            self.check_outs.add(terms.check_out, changed.id, place);
         }
         self.shared.replace_booking(before, changed);
         if terms.stay() != before.terms.stay() {

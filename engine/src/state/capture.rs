@@ -320,9 +320,7 @@ impl Capture {
         self.usage.captured(n, |guest, usage| out.put(Part::Usage, &(guest, usage.unpack())))?;
         self.references.captured(n, |name, known| out.put(Part::References, &(name, known)))?;
         shared.sources.captured(n, |name, seq| out.put(Part::Sources, &(name, seq)))?;
-        shared
-            .guest_keys
-            .captured(n, |guest, keys| out.put(Part::GuestKeys, &(guest, keys.unpack())))?;
+        shared.guest_keys.captured(n, |guest, keys| out.put(Part::GuestKeys, &(guest, keys)))?;
         out.list(Part::KeysByAge, &(), self.keys_by_age.iter().copied())?;
         for (night, names) in &self.references_until {
             out.list(Part::ReferencesUntil, night, names.iter().cloned())?;

@@ -8,6 +8,7 @@
 //! **Invariant**: every booking in memory is here once, under its check-out. No call sorts or
 //! searches more than one part of a night.
 
+use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
 use crate::civil::Night;
@@ -22,14 +23,14 @@ const NEW_MAX: usize = 64;
 /// The multiplier of Fibonacci hashing: 2⁶⁴ divided by the golden ratio.
 const SPREAD: u64 = 0x9E37_79B9_7F4A_7C15;
 
-/// Bookings by check-out night.
+/// Bookings by check-out night. It keeps their places in the table, which are smaller than ids.
 #[derive(Debug, Default)]
 pub(crate) struct CheckOuts {
     nights: BTreeMap<Night, Bookings>,
     /// The part that is sorted, by descending id.
     sorted: Option<(Night, usize)>,
     /// Those that were due while they had open money. They cannot be taken until they change.
-    held_back: BTreeMap<BookingId, Night>,
+    held_back: BTreeMap<BookingId, (Night, u32)>,
     /// Those of them that only wait for another day.
     postponed: Vec<BookingId>,
 }
@@ -40,8 +41,8 @@ struct Bookings {
     len: usize,
     /// Not in their parts yet. Each part lies elsewhere in memory, and waiting for many of them
     /// together takes little longer than waiting for one.
-    new: Vec<BookingId>,
-    parts: Box<[Vec<BookingId>; PARTS]>,
+    new: Vec<(usize, u32)>,
+    parts: Box<[Vec<u32>; PARTS]>,
 }
 
 impl Default for Bookings {
@@ -53,10 +54,10 @@ impl Default for Bookings {
 impl Bookings {
     /// Moves the new bookings into their parts.
     fn distribute(&mut self) {
-        for id in self.new.drain(..) {
-            if let Some(ids) = self.parts.get_mut(part_of(id)) {
-                ids.reserve_exact(growth(ids.len(), ids.capacity()));
-                ids.push(id);
+        for (part, place) in self.new.drain(..) {
+            if let Some(places) = self.parts.get_mut(part) {
+                places.reserve_exact(growth(places.len(), places.capacity()));
+                places.push(place);
             }
         }
     }
@@ -70,24 +71,24 @@ const fn part_of(id: BookingId) -> usize {
 }
 
 impl CheckOuts {
-    pub(crate) fn add(&mut self, night: Night, id: BookingId) {
+    pub(crate) fn add(&mut self, night: Night, id: BookingId, place: u32) {
         let bookings = self.nights.entry(night).or_default();
         if bookings.new.len() >= NEW_MAX {
             bookings.distribute();
         }
-        bookings.new.push(id);
+        bookings.new.push((part_of(id), place));
         bookings.len += 1;
         self.spoil(night, part_of(id));
     }
 
     /// Keeps a booking that was just taken.
-    pub(crate) fn hold_back(&mut self, night: Night, id: BookingId) {
-        self.held_back.insert(id, night);
+    pub(crate) fn hold_back(&mut self, night: Night, id: BookingId, place: u32) {
+        self.held_back.insert(id, (night, place));
     }
 
     /// The same until [`Self::release_postponed`].
-    pub(crate) fn postpone(&mut self, night: Night, id: BookingId) {
-        self.hold_back(night, id);
+    pub(crate) fn postpone(&mut self, night: Night, id: BookingId, place: u32) {
+        self.hold_back(night, id, place);
         self.postponed.push(id);
     }
 
@@ -101,20 +102,20 @@ impl CheckOuts {
     /// Lets a booking be taken again, if it was held back. Every change of a booking must call it,
     /// because a node that has started from a snapshot holds nothing back.
     pub(crate) fn release(&mut self, id: BookingId) {
-        if let Some(night) = self.held_back.remove(&id) {
-            self.add(night, id);
+        if let Some((night, place)) = self.held_back.remove(&id) {
+            self.add(night, id, place);
         }
     }
 
     /// Removes a booking that no longer checks out on this night.
-    pub(crate) fn remove(&mut self, night: Night, id: BookingId) {
+    pub(crate) fn remove(&mut self, night: Night, id: BookingId, place: u32) {
         self.release(id);
         let Some(bookings) = self.nights.get_mut(&night) else { return };
         bookings.distribute();
         let part = part_of(id);
-        let Some(ids) = bookings.parts.get_mut(part) else { return };
-        let Some(at) = ids.iter().position(|&known| known == id) else { return };
-        ids.swap_remove(at);
+        let Some(places) = bookings.parts.get_mut(part) else { return };
+        let Some(at) = places.iter().position(|&known| known == place) else { return };
+        places.swap_remove(at);
         bookings.len -= 1;
         if bookings.len == 0 {
             self.nights.remove(&night);
@@ -134,35 +135,41 @@ impl CheckOuts {
     }
 
     /// Takes the first booking in order, if it checks out on `last` or earlier.
-    pub(crate) fn take_through(&mut self, last: Night) -> Option<BookingId> {
+    pub(crate) fn take_through(
+        &mut self,
+        last: Night,
+        id_at: impl Fn(u32) -> Option<BookingId>,
+    ) -> Option<u32> {
         let mut entry = self.nights.first_entry().filter(|entry| *entry.key() <= last)?;
         let night = *entry.key();
         let bookings = entry.get_mut();
         bookings.distribute();
-        let (part, ids) = bookings.parts.iter_mut().enumerate().find(|(_, ids)| !ids.is_empty())?;
+        let (part, places) =
+            bookings.parts.iter_mut().enumerate().find(|(_, places)| !places.is_empty())?;
         if self.sorted != Some((night, part)) {
-            ids.sort_unstable_by(|a, b| b.cmp(a));
+            places.sort_by_cached_key(|place| Reverse(id_at(*place)));
             self.sorted = Some((night, part));
         }
-        let id = ids.pop()?;
-        if ids.is_empty() {
+        let place = places.pop()?;
+        if places.is_empty() {
             // Frees the memory of the empty part.
-            *ids = Vec::new();
+            *places = Vec::new();
         }
         bookings.len -= 1;
         if bookings.len == 0 {
             entry.remove();
         }
-        Some(id)
+        Some(place)
     }
 
     /// In no order.
-    pub(crate) fn entries(&self) -> impl Iterator<Item = (Night, BookingId)> {
+    pub(crate) fn entries(&self) -> impl Iterator<Item = (Night, u32)> {
         let of = |(&night, bookings): (&Night, _)| (night, bookings);
         let waiting = self.nights.iter().map(of).flat_map(|(night, bookings): (_, &Bookings)| {
-            bookings.parts.iter().flatten().chain(&bookings.new).map(move |&id| (night, id))
+            let new = bookings.new.iter().map(|(_, place)| place);
+            bookings.parts.iter().flatten().chain(new).map(move |&place| (night, place))
         });
-        waiting.chain(self.held_back.iter().map(|(&id, &night)| (night, id)))
+        waiting.chain(self.held_back.values().copied())
     }
 }
 
@@ -174,41 +181,41 @@ mod tests {
     use crate::ids::mint;
     use proptest::prelude::*;
 
-    fn drain(index: &mut CheckOuts, last: Night) -> Vec<BookingId> {
-        std::iter::from_fn(|| index.take_through(last)).collect()
+    /// The position of an id is its place.
+    fn take(index: &mut CheckOuts, ids: &[u128], last: u16, most: usize) -> Vec<u128> {
+        let id_at = |place: u32| Some(BookingId(ids[place as usize]));
+        let places = std::iter::from_fn(|| index.take_through(Night(last), id_at));
+        places.take(most).map(|place| ids[place as usize]).collect()
     }
 
     proptest! {
         #[test]
-        fn the_order_does_not_depend_on_the_order_of_insertion(
+        fn the_order_depends_neither_on_insertion_nor_on_places(
             bookings in proptest::collection::btree_map(any::<u128>(), (0u16..5, 0u16..5), 0..200),
             last in 0u16..6,
         ) {
-            let (mut one, mut two) = (CheckOuts::default(), CheckOuts::default());
-            for (&id, &(before, after)) in &bookings {
-                one.add(Night(before), BookingId(id));
-                one.remove(Night(before), BookingId(id));
-                one.add(Night(after), BookingId(id));
-            }
-            for (&id, &(_, night)) in bookings.iter().rev() {
-                two.add(Night(night), BookingId(id));
-            }
-            let all: BTreeSet<_> =
-                bookings.iter().map(|(&id, &(_, night))| (Night(night), BookingId(id))).collect();
-            prop_assert_eq!(one.entries().collect::<BTreeSet<_>>(), all.clone());
-            prop_assert_eq!(one.first(), all.first().map(|first| first.0));
-            // Take one, then add another while a part is sorted.
-            let first = one.take_through(Night(last));
-            prop_assert_eq!(first, two.take_through(Night(last)));
-            one.add(Night(last), BookingId(7));
-            two.add(Night(last), BookingId(7));
-            let taken = drain(&mut one, Night(last));
-            prop_assert_eq!(&taken, &drain(&mut two, Night(last)));
-            let taken: BTreeSet<_> = taken.into_iter().chain(first).collect();
-            let mut due: BTreeSet<_> =
-                all.iter().filter(|one| one.0.0 <= last).map(|one| one.1).collect();
-            due.insert(BookingId(7));
-            prop_assert_eq!(taken, due);
+            let orders = [Vec::from_iter(&bookings), bookings.iter().rev().collect()];
+            let [one, two] = orders.map(|order| {
+                let mut index = CheckOuts::default();
+                let mut ids = vec![7];
+                let mut all = BTreeSet::new();
+                for (place, (&id, &(before, after))) in (1..).zip(order) {
+                    index.add(Night(before), BookingId(id), place);
+                    index.remove(Night(before), BookingId(id), place);
+                    index.add(Night(after), BookingId(id), place);
+                    ids.push(id);
+                    all.insert((Night(after), place));
+                }
+                assert_eq!(BTreeSet::from_iter(index.entries()), all);
+                assert_eq!(index.first(), all.first().map(|first| first.0));
+                // Take one, then add another while a part is sorted.
+                let first = take(&mut index, &ids, last, 1);
+                index.add(Night(last), BookingId(7), 0);
+                [first, take(&mut index, &ids, last, usize::MAX)].concat()
+            });
+            prop_assert_eq!(&one, &two);
+            let due = bookings.iter().filter(|(_, nights)| nights.1 <= last).map(|(id, _)| *id);
+            prop_assert_eq!(BTreeSet::from_iter(one), due.chain([7]).collect());
         }
     }
 
@@ -216,11 +223,11 @@ mod tests {
     fn earlier_nights_come_first() {
         let mut index = CheckOuts::default();
         for (night, id) in [(9, 1), (7, 2), (8, 3), (7, 4)] {
-            index.add(Night(night), BookingId(id));
+            index.add(Night(night), BookingId(u128::from(id)), id);
         }
-        let taken = drain(&mut index, Night(8));
-        assert_eq!(taken[..2].iter().map(|id| id.0).sum::<u128>(), 6, "both of the first night");
-        assert_eq!(taken[2..], [BookingId(3)]);
+        let taken = take(&mut index, &[0, 1, 2, 3, 4], 8, usize::MAX);
+        assert_eq!(taken[..2].iter().sum::<u128>(), 6, "both of the first night");
+        assert_eq!(taken[2..], [3]);
         assert_eq!(index.first(), Some(Night(9)));
     }
 

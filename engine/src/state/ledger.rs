@@ -214,23 +214,16 @@ impl Writer {
         self.bookings_count += 1;
         self.owners.add(booking.principal.owner(), Kept::Bookings);
         self.shared.arrivals.add(terms.hotel, terms.stay(), booking.id);
-        self.check_outs.add(terms.check_out, booking.id);
         self.shared.list_booking(booking.principal, booking.id);
-        self.shared.bookings.add(booking);
+        let place = self.shared.bookings.add(booking);
+        self.check_outs.add(terms.check_out, booking.id, place);
         self.shared.lookups.set_money(booking, true);
     }
 
     /// Stores a guest's wrapped key, unless it is known already.
     pub(crate) fn keep_guest_key(&self, guest: u128, key: Option<&WrappedKey>) {
         if let Some(key) = key {
-            let keep = |keys: &mut Vec<WrappedKey>| {
-                if keys.iter().all(|known| known.key != key.key) {
-                    keys.push(key.clone());
-                }
-            };
-            if self.shared.change_guest_keys(guest, keep).is_none() {
-                self.shared.guest_keys.add(UserId(guest), vec![key.clone()].into());
-            }
+            self.shared.guest_keys.keep(guest, key);
         }
     }
 }

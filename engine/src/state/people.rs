@@ -15,7 +15,7 @@ impl Writer {
     /// Ignores ids that the guest does not have.
     pub(crate) fn destroy_guest_keys(&self, guest: u128, ids: &[u128]) {
         let ids: BTreeSet<_> = ids.iter().collect();
-        self.shared.change_guest_keys(guest, |keys| {
+        self.shared.guest_keys.change(guest, |keys| {
             for key in keys.iter_mut().filter(|key| ids.contains(&key.key)) {
                 key.bytes = Vec::new();
             }
@@ -30,7 +30,7 @@ impl Reader {
         let ids = |keys: &[WrappedKey]| {
             keys.iter().filter(|key| !key.is_destroyed()).map(|key| key.key).collect()
         };
-        self.shared.look_at_guest_keys(guest, ids).unwrap_or_default()
+        self.shared.guest_keys.look(guest, ids).unwrap_or_default()
     }
 
     /// Visits the bookings in memory, then those on their way to the archive; one that leaves

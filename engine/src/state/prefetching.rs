@@ -78,7 +78,7 @@ impl Writer {
             }
             Verb::Confirm(confirm) => {
                 self.shared.bookings.records.prefetch(&confirm.booking);
-                self.shared.guest_keys.prefetch(&UserId(confirm.guest.guest));
+                self.shared.guest_keys.prefetch(confirm.guest.guest);
                 self.owners.prefetch(confirm.principal.owner());
                 self.shared.bookings_of.prefetch(&confirm.principal.into());
             }

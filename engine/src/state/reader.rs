@@ -165,14 +165,14 @@ impl Reader {
     #[must_use]
     pub fn guest_key(&self, guest: u128, key: u128) -> Option<WrappedKey> {
         let known = |keys: &[WrappedKey]| keys.iter().find(|known| known.key == key).cloned();
-        self.shared.look_at_guest_keys(guest, known)?.filter(|key| !key.is_destroyed())
+        self.shared.guest_keys.look(guest, known)?.filter(|key| !key.is_destroyed())
     }
 
     /// The newest wrapped key of a guest, for encryption.
     #[must_use]
     pub fn guest_key_newest(&self, guest: u128) -> Option<WrappedKey> {
         let newest = |keys: &[WrappedKey]| keys.iter().rfind(|it| !it.is_destroyed()).cloned();
-        self.shared.look_at_guest_keys(guest, newest)?
+        self.shared.guest_keys.look(guest, newest)?
     }
 
     /// The last `seq` applied for a partner's source.

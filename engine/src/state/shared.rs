@@ -162,7 +162,7 @@ impl Shared {
             keys: Keys::default(),
             cold: ColdIndex::default(),
             legacy_keys_until: AtomicU64::new(0),
-            guest_keys: Table::default(),
+            guest_keys: GuestKeys::default(),
             sources: Table::default(),
             blocks: Table::default(),
             blocks_of: Table::default(),

@@ -21,6 +21,8 @@ const ENTRIES: usize = 7;
 const BUCKETS_MIN: u32 = 16;
 /// A bucket is split above this ratio of entries to buckets: 7 to 2, half full.
 const SPLIT_ABOVE: (usize, usize) = (7, 2);
+/// Beyond so many buckets, memory matters more, and they get so many entries each.
+const DENSE: (usize, usize) = (1 << 20, 5);
 
 /// How many splits ahead their buckets are prefetched.
 const SPLITS_AHEAD: usize = 3;
@@ -71,6 +73,10 @@ const fn bucket_of(tag: u32, buckets: u32) -> u32 {
     let mask = buckets.next_power_of_two() - 1;
     let bucket = tag & mask;
     if bucket < buckets { bucket } else { tag & (mask >> 1) }
+}
+
+fn buckets_for(entries: usize) -> usize {
+    (entries * SPLIT_ABOVE.1).div_ceil(SPLIT_ABOVE.0).min(DENSE.0.max(entries / DENSE.1))
 }
 
 impl Bucket {
@@ -216,7 +222,7 @@ impl Index {
             return false;
         }
         growth.entries += 1;
-        if growth.entries * SPLIT_ABOVE.1 > buckets as usize * SPLIT_ABOVE.0 {
+        if buckets_for(growth.entries) > buckets as usize {
             self.split(growth, buckets);
         }
         true
@@ -225,7 +231,7 @@ impl Index {
     /// Fills an empty index without a split. Each tag's position is its place.
     pub fn fill(&self, growth: &mut Growth, tags: &[u32]) {
         debug_assert_eq!(growth.entries, 0, "the entries would be in the wrong buckets");
-        let needed = (tags.len() * SPLIT_ABOVE.1).div_ceil(SPLIT_ABOVE.0);
+        let needed = buckets_for(tags.len());
         self.publish(u32::try_from(needed).unwrap_or(u32::MAX / 2).max(BUCKETS_MIN));
         for (place, tag) in (0..).zip(tags) {
             tags.get(place as usize + FILL_AHEAD).inspect(|later| self.prefetch(**later));

@@ -90,6 +90,16 @@ impl<K: Eq + Hash, V, S: BuildHasher> Table<K, V, S> {
         self.find(id, |place, _| place)
     }
 
+    /// The places of the records whose hashes have this lower half. Some may come twice.
+    pub(crate) fn places_with(&self, tag: u32) -> Vec<u32> {
+        let mut places = Vec::new();
+        self.index.find(tag, |place| {
+            places.push(place);
+            None::<()>
+        });
+        places
+    }
+
     /// The id of the record that has a place now.
     pub(crate) fn id_at(&self, place: u32) -> Option<K>
     where

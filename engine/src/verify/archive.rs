@@ -106,7 +106,9 @@ impl Archive {
 /// Every booking in memory is queued once, under its check-out, and nothing else is.
 fn check_coming(writer: &Writer, findings: &mut Findings) {
     let mut coming: BTreeMap<BookingId, (u32, Night)> = BTreeMap::new();
-    for (night, booking) in writer.check_outs.entries() {
+    for (night, place) in writer.check_outs.entries() {
+        // An empty place is reported by its number.
+        let booking = writer.shared.bookings.id_at(place).unwrap_or(BookingId(place.into()));
         coming.entry(booking).or_insert((0, night)).0 += 1;
     }
     let words = |(times, night): (u32, Night)| format!("{times} of {night}");

@@ -210,7 +210,7 @@ fn a_record_lost_from_its_table_is_found() {
     found("booking lost", lose, &named("bookings", "count", 1, 2));
     let listed = format!("{SOLD} in a list");
     found("booking lost", lose, &named("bookings", listed, "nothing", "an entry"));
-    let lose = |house: &mut House| house.writer.shared.change_guest_keys(7, Vec::clear).unwrap();
+    let lose = |house: &mut House| house.writer.shared.guest_keys.change(7, Vec::clear).unwrap();
     let (id, key) = (format!("of {SOLD}"), format!("{:032x}", 8));
     found("guest's key lost", lose, &named("guest_keys", id, key, "not kept"));
 }
@@ -360,15 +360,16 @@ fn a_wrong_count_or_digest_of_the_archive_is_found() {
 #[test]
 fn a_booking_that_would_never_be_archived_or_was_too_early_is_found() {
     let (id, out) = (format!("{SOLD} to come"), NIGHT.plus(1));
-    let lose = |house: &mut House| house.writer.check_outs.remove(out, SOLD);
+    let place = |house: &House| house.writer.shared.bookings.place_of(SOLD).unwrap();
+    let lose = |house: &mut House| house.writer.check_outs.remove(out, SOLD, place(house));
     let once = format!("1 of {out}");
     found("never", lose, &named("archive", &id, &once, "none"));
-    let stray = |house: &mut House| house.writer.check_outs.add(out, BookingId(77));
+    let stray = |house: &mut House| house.writer.check_outs.add(out, BookingId(77), 77);
     let id = format!("{} to come", BookingId(77));
     found("stray", stray, &named("archive", id, "none", once));
     let early = |house: &mut House| {
-        house.writer.check_outs.remove(out, SOLD);
-        house.writer.check_outs.add(TODAY.minus(9), SOLD);
+        house.writer.check_outs.remove(out, SOLD, place(house));
+        house.writer.check_outs.add(TODAY.minus(9), SOLD, place(house));
         house.run(Verb::Archive(Archive::after(3)));
         assert_eq!(house.verifier.findings()[0].part, "cells", "seen in that very entry");
     };

@@ -132,7 +132,7 @@ fn check_guest_keys(writer: &Writer, findings: &mut Findings) {
     let shared = &writer.shared;
     for (id, booking) in shared.bookings.iter() {
         let guest = &booking.guest;
-        let keys = shared.look_at_guest_keys(guest.guest, <[_]>::to_vec);
+        let keys = shared.guest_keys.look(guest.guest, <[_]>::to_vec);
         // A guest without an entry never had a key. A destroyed key keeps its id.
         if keys.is_some_and(|keys| keys.iter().all(|known| known.key != guest.key)) {
             let about = Subject::new("guest_keys", format!("of {id}"));

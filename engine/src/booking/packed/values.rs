@@ -13,13 +13,20 @@ pub(super) trait Visitor {
 
     fn wide(&mut self, field: &mut u128, guess: u128) -> u128;
 
-    /// Returns the id of the key, as far as the header of sealed data tells it.
-    fn sealed(&mut self, field: &mut Vec<u8>) -> u128;
+    /// The first `shared` bytes stay in the shape. Returns the id of the key, if they are sealed data.
+    fn bytes(&mut self, field: &mut Vec<u8>, shared: usize) -> u128;
 
-    fn text(&mut self, field: &mut String) {
+    fn text(&mut self, field: &mut String, shared: usize) {
         let mut bytes = std::mem::take(field).into_bytes();
-        self.sealed(&mut bytes);
+        self.bytes(&mut bytes, shared);
         *field = String::from_utf8(bytes).unwrap_or_default();
+    }
+
+    /// A provider's references share a prefix, such as `pi_`.
+    fn reference(&mut self, field: &mut String) {
+        let words = field.split(|it: char| !it.is_ascii_lowercase() && it != '_').next();
+        let prefix = words.and_then(|words| words.rfind('_')).map_or(0, |last| last + 1);
+        self.text(field, prefix);
     }
 }
 
@@ -94,10 +101,12 @@ impl Visitor for Taking {
         std::mem::take(field)
     }
 
-    fn sealed(&mut self, field: &mut Vec<u8>) -> u128 {
+    fn bytes(&mut self, field: &mut Vec<u8>, shared: usize) -> u128 {
         let key = key_in(field);
-        self.put(field.len() as u64);
-        self.0.append(field);
+        let own = field.get(shared..).unwrap_or_default();
+        self.put(own.len() as u64);
+        self.0.extend_from_slice(own);
+        field.truncate(shared);
         key
     }
 }
@@ -141,12 +150,12 @@ impl Visitor for Filling<'_> {
         *field
     }
 
-    fn sealed(&mut self, field: &mut Vec<u8>) -> u128 {
+    fn bytes(&mut self, field: &mut Vec<u8>, shared: usize) -> u128 {
         // No field is longer, so a damaged length costs little.
         let length = usize::try_from(self.take()).unwrap_or_default().min(SEALED_BYTES_MAX);
-        field.clear();
-        field.resize(length, 0);
-        self.copy_to(field);
+        field.truncate(shared);
+        field.resize(shared + length, 0);
+        self.copy_to(field.get_mut(shared..).unwrap_or_default());
         key_in(field)
     }
 }

@@ -137,8 +137,7 @@ impl Loading {
             Form::Holds(list) => list.into_iter().all(|hold| writer.load_hold(hold)),
             Form::Bookings(list) => list.into_iter().all(|record| self.put_bookings(record)),
             Form::GuestKeys(list) => {
-                list.into_iter()
-                    .for_each(|(guest, keys)| _ = writer.shared.guest_keys.load(guest, keys));
+                list.into_iter().for_each(|keys| writer.shared.guest_keys.load(keys));
                 true
             }
             Form::Keys(list) => {

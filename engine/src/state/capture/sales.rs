@@ -11,7 +11,6 @@ use crate::codec::{self, Decode, Encode};
 use crate::hold::{self, Hold, Status};
 use crate::ids::{BookingId, HoldId};
 use crate::outcome::Outcome;
-use crate::state::booking_table::{Packed, Shape};
 use crate::state::keys::{Answer, Key, Stored};
 
 /// A record ends once its shapes and values have so many bytes.
@@ -20,7 +19,7 @@ const RECORD_BYTES: usize = 256 * 1_024;
 /// One record. It has variable-length integers.
 #[derive(Debug, Default, Encode, Decode)]
 pub struct Sales {
-    pub(super) shapes: Vec<Shape>,
+    pub(super) shapes: Vec<Vec<u8>>,
     pub(super) sales: Vec<Sale>,
 }
 
@@ -163,7 +162,7 @@ impl Sales {
     pub(super) fn of(bookings: &[Booking]) -> Self {
         let mut filling = Filling::default();
         for booking in bookings {
-            filling.add(booking.id, Packed::of(booking), Vec::new());
+            filling.add(booking.id, packed::pack(booking), Vec::new());
         }
         filling.record
     }
@@ -173,16 +172,24 @@ impl Sales {
 #[derive(Default)]
 struct Filling {
     record: Sales,
-    positions: BTreeMap<Shape, usize>,
+    positions: BTreeMap<Vec<u8>, usize>,
     bytes: usize,
 }
 
 impl Filling {
-    fn add(&mut self, id: BookingId, Packed { shape, values }: Packed, references: Vec<Reference>) {
-        let shape = *self.positions.entry(shape).or_insert_with_key(|shape| {
+    fn add(
+        &mut self,
+        id: BookingId,
+        (shape, values): (impl AsRef<[u8]>, Box<[u8]>),
+        references: Vec<Reference>,
+    ) {
+        let shape = shape.as_ref();
+        let shape = self.positions.get(shape).copied().unwrap_or_else(|| {
+            let position = self.record.shapes.len();
             self.bytes += shape.len();
-            self.record.shapes.push(Arc::clone(shape));
-            self.record.shapes.len() - 1
+            self.positions.insert(shape.to_vec(), position);
+            self.record.shapes.push(shape.to_vec());
+            position
         });
         self.bytes += size_of::<Sale>() + values.len();
         self.record.sales.push(Sale { id, shape, values, references });

@@ -8,7 +8,7 @@ use std::sync::Arc;
 use super::{Cooling, Summary};
 use crate::civil::LogTimeMs;
 use crate::codec::{Decode, Encode};
-use crate::cold::{Block, Lane, Name, Row};
+use crate::cold::{Block, Lane, Row};
 use crate::limits::COLD_KEEP;
 use crate::state::keys::Key;
 use crate::state::{Shared, Writer};
@@ -99,24 +99,23 @@ impl Writer {
         }
     }
 
-    /// Adds the names in the blocks of a file to the index of a loaded state, which must get every block of
+    /// Adds the [digests](crate::cold::Name::digest) in the blocks of a file to the index of a loaded state, which must get every block of
     /// its [`Self::generations`] before it is used. `more` files follow. False if the state expects other
     /// names. Several threads may call it at once.
-    pub fn index_cold_blocks(&self, blocks: &[(u64, Vec<Name>)], more: usize) -> bool {
-        let mut digests = Vec::with_capacity(blocks.iter().map(|(_, names)| names.len()).sum());
-        for (block, names) in blocks {
+    pub fn index_cold_blocks(&self, blocks: &[(u64, Vec<u128>)], more: usize) -> bool {
+        let mut kept = Vec::new();
+        for listed @ (block, digests) in blocks {
             let lane = self.cooling.lane(Lane::of_block(*block));
             // The oldest generation may begin with forgotten blocks.
             let Some(at) = block.checked_sub(lane.first) else { continue };
             let summary = usize::try_from(at).ok().and_then(|at| lane.summaries.get(at));
-            digests.extend(names.iter().map(|name| (name.digest(), *block)));
-            let sum =
-                digests.iter().rev().take(names.len()).map(|it| it.0).fold(0, u128::wrapping_add);
+            kept.push(listed);
+            let sum = digests.iter().copied().fold(0, u128::wrapping_add);
             if summary.is_none_or(|summary| summary.digest != sum) {
                 return false;
             }
         }
-        self.shared.cold.load(digests.into_iter(), more);
+        self.shared.cold.load(&kept, more);
         true
     }
 }

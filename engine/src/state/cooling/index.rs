@@ -18,6 +18,8 @@ const PARTS: usize = 4_096;
 const FULL: (usize, usize) = (5, 6);
 /// Afterwards seven in ten are.
 const REBUILT: (usize, usize) = (7, 10);
+/// Slots of one allocation, 16 KiB. All parts grow alike, so none could reuse another's memory as a whole.
+const CHUNK: usize = if cfg!(test) { 7 } else { 1_365 };
 /// Names whose slots are prefetched together.
 const AHEAD: usize = 32;
 /// While it is loaded, a part grows at most by this factor at once.
@@ -35,7 +37,8 @@ pub(crate) struct ColdIndex {
 
 #[derive(Default)]
 struct Part {
-    slots: Box<[Slot]>,
+    chunks: Box<[Box<[Slot]>]>,
+    slots: usize,
     taken: usize,
 }
 
@@ -108,8 +111,8 @@ impl ColdIndex {
         let parts = self.parts.get()?;
         let (part, mark) = split(name.digest());
         let part = lock(parts.get(part)?);
-        let (before, after) = part.slots.split_at_checked(part.home_of(mark))?;
-        let taken = after.iter().chain(before).copied().take_while(|slot| !slot.has(0));
+        let taken =
+            part.probe(mark).map_while(|at| part.slot(at).copied().filter(|slot| !slot.has(0)));
         taken.filter(|slot| slot.has(mark)).find_map(|slot| block_of(self.firsts(), slot.tag))
     }
 
@@ -124,9 +127,7 @@ impl ColdIndex {
     fn prefetch_digest(&self, digest: u128) {
         let (part, mark) = split(digest);
         if let Some(part) = self.parts.get().and_then(|parts| parts.get(part)) {
-            let part = lock(part);
-            let home = part.slots.as_ptr().wrapping_add(part.home_of(mark));
-            prefetch_lines::<[Slot; 10], 2>(home.cast());
+            lock(part).prefetch(mark);
         }
     }
 
@@ -146,35 +147,34 @@ impl ColdIndex {
         digests.into_iter().fold(0, u128::wrapping_add)
     }
 
-    /// Adds the digests of many names with their blocks, part by part. A part that must grow makes room for
+    /// Adds blocks with the digests of their names, part by part. A part that must grow makes room for
     /// `more` calls like this one, but for no more than a few times what it has.
-    pub(super) fn load(&self, names: impl Iterator<Item = (u128, u64)>, more: usize) {
+    pub(super) fn load(&self, blocks: &[&(u64, Vec<u128>)], more: usize) {
         let parts = self.parts.get_or_init(|| (0..PARTS).map(|_| Mutex::default()).collect());
         let firsts = self.firsts();
-        let mut by_part = Vec::from_iter((0..PARTS).map(|_| Vec::with_capacity(2 * AHEAD)));
-        let mut count = 0;
-        for (digest, block) in names {
-            let (part, mark) = split(digest);
-            if let Some(slots) = by_part.get_mut(part) {
-                slots.push(Slot { mark, tag: tag_of(block) });
-                count += 1;
+        let count: usize = blocks.iter().map(|(_, digests)| digests.len()).sum();
+        let mut by_part = Vec::from_iter((0..PARTS).map(|_| Vec::with_capacity(2 * count / PARTS)));
+        for (block, digests) in blocks {
+            let tag = tag_of(*block);
+            for (part, mark) in digests.iter().copied().map(split) {
+                if let Some(slots) = by_part.get_mut(part) {
+                    slots.push(Slot { mark, tag });
+                }
             }
         }
         for (part, slots) in parts.iter().zip(by_part) {
             let mut part = lock(part);
             let needed = part.taken + slots.len();
-            if needed * FULL.1 > part.slots.len() * FULL.0 {
+            if needed * FULL.1 > part.slots * FULL.0 {
                 part.rebuild(
                     slots.len() + (more * count / PARTS).min(LOAD_GROWTH * needed),
                     firsts,
                 );
             }
-            slots.iter().for_each(|slot| {
-                prefetch_lines::<Slot, 1>(
-                    part.slots.as_ptr().wrapping_add(part.home_of(slot.mark)),
-                );
-            });
-            slots.into_iter().for_each(|slot| part.add(slot, firsts));
+            for some in slots.chunks(AHEAD) {
+                some.iter().for_each(|slot| part.prefetch(slot.mark));
+                some.iter().for_each(|slot| part.add(*slot, firsts));
+            }
         }
     }
 
@@ -190,11 +190,30 @@ impl Part {
     #[inline]
     #[allow(clippy::cast_possible_truncation)] // Less than the number of slots.
     fn home_of(&self, mark: u64) -> usize {
-        ((u128::from(mark) * self.slots.len() as u128) >> u64::BITS) as usize
+        ((u128::from(mark) * self.slots as u128) >> u64::BITS) as usize
+    }
+
+    /// All positions, in the order in which a mark is looked for.
+    #[inline]
+    fn probe(&self, mark: u64) -> impl Iterator<Item = usize> + use<> {
+        let home = self.home_of(mark);
+        (home..self.slots).chain(0..home)
+    }
+
+    #[inline]
+    fn slot(&self, at: usize) -> Option<&Slot> {
+        self.chunks.get(at / CHUNK)?.get(at % CHUNK)
+    }
+
+    #[inline]
+    fn prefetch(&self, mark: u64) {
+        if let Some(home) = self.slot(self.home_of(mark)) {
+            prefetch_lines::<[Slot; 10], 2>(std::ptr::from_ref(home).cast());
+        }
     }
 
     fn add(&mut self, slot: Slot, firsts: [u64; 2]) {
-        if (self.taken + 1) * FULL.1 > self.slots.len() * FULL.0 {
+        if (self.taken + 1) * FULL.1 > self.slots * FULL.0 {
             // Parts differ in size, so that they are not all rebuilt in the same second.
             self.rebuild(8 + usize::try_from(slot.mark % 16).unwrap_or(0), firsts);
         }
@@ -202,9 +221,9 @@ impl Part {
     }
 
     fn put(&mut self, slot: Slot) {
-        let home = self.home_of(slot.mark);
-        let Some((before, after)) = self.slots.split_at_mut_checked(home) else { return };
-        if let Some(free) = after.iter_mut().chain(before).find(|free| free.has(0)) {
+        let free = self.probe(slot.mark).find(|at| self.slot(*at).is_some_and(|it| it.has(0)));
+        if let Some(free) = free.and_then(|at| self.chunks.get_mut(at / CHUNK)?.get_mut(at % CHUNK))
+        {
             *free = slot;
             self.taken += 1;
         }
@@ -213,10 +232,12 @@ impl Part {
     /// Drops the entries of forgotten blocks, and makes room for more than `spare` others.
     #[cold]
     fn rebuild(&mut self, spare: usize, firsts: [u64; 2]) {
-        let old = std::mem::take(self).slots;
+        let old = std::mem::take(self).chunks;
         let counts = |slot: &Slot| !slot.has(0) && block_of(firsts, slot.tag).is_some();
-        let kept = || old.iter().copied().filter(counts);
-        self.slots = vec![Slot::default(); (kept().count() + spare) * REBUILT.1 / REBUILT.0].into();
+        let kept = || old.iter().flatten().copied().filter(counts);
+        self.slots = (kept().count() + spare) * REBUILT.1 / REBUILT.0;
+        let chunk = |first: usize| vec![Slot::default(); CHUNK.min(self.slots - first)].into();
+        self.chunks = (0..self.slots).step_by(CHUNK).map(chunk).collect();
         kept().for_each(|slot| self.put(slot));
     }
 }

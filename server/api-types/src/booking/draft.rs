@@ -12,6 +12,17 @@ use crate::hold::draft::HoldDraft;
 use crate::limits::PERSONAL_BYTES_MAX;
 use crate::money::Expected;
 
+/// In the short form of personal data, each is one byte: its position. JSON has no such bytes. Stored: append only.
+const ABBREVIATED: [&str; 7] = [
+    r#"{"name":""#,
+    r#"","email":""#,
+    r#"","phone":""#,
+    r#"","phone_e164":""#,
+    r#"","requests":""#,
+    r#"","reads_thai":true"#,
+    r#""}"#,
+];
+
 /// The guest.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct GuestData {
@@ -76,9 +87,32 @@ impl Personal {
         serde_json::to_vec(self).unwrap_or_default()
     }
 
-    /// `None` for bytes that [`Self::to_bytes`] did not write.
+    /// The same without most names of fields. Releases before 0.3.0 cannot read it.
+    pub fn to_short_bytes(&self) -> Vec<u8> {
+        let json = self.to_bytes();
+        let mut short = Vec::with_capacity(json.len());
+        let mut rest = json.as_slice();
+        while let Some((&first, after)) = rest.split_first() {
+            let mut all = (0..).zip(ABBREVIATED).take_while(|_| matches!(first, b'{' | b'"'));
+            let found =
+                all.find_map(|(byte, text)| Some((byte, rest.strip_prefix(text.as_bytes())?)));
+            let (byte, after) = found.unwrap_or((first, after));
+            short.push(byte);
+            rest = after;
+        }
+        short
+    }
+
+    /// Reads both forms.
     pub fn from_bytes(bytes: &[u8]) -> Option<Self> {
-        serde_json::from_slice(bytes).ok()
+        let mut json = Vec::with_capacity(2 * bytes.len());
+        for &byte in bytes {
+            match ABBREVIATED.get(usize::from(byte)) {
+                Some(text) => json.extend_from_slice(text.as_bytes()),
+                None => json.push(byte),
+            }
+        }
+        serde_json::from_slice(&json).ok()
     }
 }
 

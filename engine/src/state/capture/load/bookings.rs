@@ -6,7 +6,7 @@ use crate::codec;
 use crate::command::Owner;
 use crate::few::Few;
 use crate::ids::HotelIx;
-use crate::state::booking_table::{Packed, Record, tags_of};
+use crate::state::booking_table::{Record, tags_of};
 use crate::state::capture::sales::{Related, Sales};
 use crate::state::owners::Kept;
 use crate::stay::Stay;
@@ -71,11 +71,9 @@ impl Loading {
             writer.bookings_count += 1;
             writer.owners.add(entry.owner, Kept::Bookings);
             shared.arrivals.load(entry.hotel, entry.stay, sale.id);
-            writer.check_outs.add(entry.stay.check_out, sale.id);
-            let place = table.records.load(
-                sale.id,
-                Record::Packed(Packed { shape: shape.clone(), values: sale.values }),
-            );
+            let place =
+                table.records.load(sale.id, Record { shape: shape.clone(), values: sale.values });
+            writer.check_outs.add(entry.stay.check_out, sale.id, place);
             self.lookups.extend(entry.tags.iter().map(|tag| (*tag, place)));
         }
         unsettled.iter().for_each(|booking| shared.lookups.set_money(booking, true));

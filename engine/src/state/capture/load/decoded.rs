@@ -6,11 +6,9 @@ use bincode::Decode;
 
 use super::bookings::Prepared;
 use super::{LoadError, Part};
-use crate::booking::WrappedKey;
 use crate::catalogue::{Hotel, RatePlan, RoomType};
 use crate::codec::{self, decode_first};
 use crate::hold::Hold;
-use crate::ids::UserId;
 use crate::prefetch::prefetch_lines;
 use crate::state::capture::part::decode_page;
 use crate::state::keys::{Answer, Key};
@@ -36,7 +34,7 @@ pub(super) enum Form {
     Cold(Vec<cooling::Record>),
     Keys(Vec<(Key, Answer)>),
     Bookings(Vec<Prepared>),
-    GuestKeys(Vec<(UserId, guest_keys::Packed)>),
+    GuestKeys(Vec<guest_keys::Prepared>),
     /// Decoded when they are added: they are few or cheap.
     Bytes(Vec<u8>),
 }
@@ -58,10 +56,9 @@ impl Decoded {
                 let prepared = records.into_iter().map(Prepared::of).collect::<Result<_, _>>();
                 Form::Bookings(prepared.map_err(|error| LoadError::Malformed { part, error })?)
             }
-            Part::GuestKeys => Form::GuestKeys(read_each(part, &bytes, |bytes| {
-                let ((guest, keys), read) = decode_first::<(UserId, Vec<WrappedKey>)>(bytes)?;
-                Ok(((guest, keys.into()), read))
-            })?),
+            Part::GuestKeys => {
+                Form::GuestKeys(read_each(part, &bytes, guest_keys::Prepared::decode)?)
+            }
             Part::Cold => Form::Cold(read_all(part, &bytes)?),
             _ => Form::Bytes(bytes),
         };

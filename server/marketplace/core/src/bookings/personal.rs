@@ -66,7 +66,12 @@ impl App {
                 (key, Some(fresh))
             }
         };
-        let bytes = key.seal(booking.0, &personal.to_bytes());
+        let plain = if reader.has(Feature::PackedFiles) {
+            personal.to_short_bytes()
+        } else {
+            personal.to_bytes()
+        };
+        let bytes = key.seal(booking.0, &plain);
         SealedGuest { sealed: Sealed { guest, key: key.id(), bytes }, key: fresh }
     }
 
@@ -134,9 +139,11 @@ mod tests {
                 phone: Some("๐๘๑ ๒๓๔ ๕๖๗๘".into()),
                 phone_e164: Some("+66812345678".into()),
             },
-            requests: Some("late\narrival".into()),
+            requests: Some("late\narrival\u{1}\"}".into()),
         };
         assert!(Personal::from_bytes(&personal.to_bytes()).unwrap() == personal);
+        assert!(personal.to_short_bytes().starts_with("\0ก\u{1}a@b\u{2}".as_bytes()));
+        assert!(Personal::from_bytes(&personal.to_short_bytes()).unwrap() == personal);
         // The format before numbers were stored in two forms.
         let old = br#"{"name":"a","email":"a@b","phone":"081 234 5678"}"#;
         let opened = Personal::from_bytes(old).unwrap();

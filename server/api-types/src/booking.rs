@@ -419,6 +419,23 @@ mod tests {
         assert_eq!(faults(|body| body["stay"] = stay(2)), ["/hold_id"]);
     }
 
+    /// Release 0.2.0 has stored the meanings of requests with their names as they were sent.
+    #[test]
+    fn names_follow_joined_lines_in_the_booking_but_not_in_the_requests_meaning() {
+        let line = |adults: u8| serde_json::json!({"room_type_id": "rt_1", "rate_plan_id": "rp_1", "adults": adults});
+        let body = serde_json::json!({
+            "stay": {
+                "hotel_id": "htl_1", "check_in": "2027-04-13", "check_out": "2027-04-15",
+                "lines": [line(1), line(2), line(1)],
+            },
+            "guest": {"name": "A", "email": "a@b.c"}, "room_guests": ["A", "B", "C"],
+            "payment": {"method": "mock", "token": "tok_ok"},
+        });
+        let draft = serde_json::from_value::<BookingBody>(body).unwrap().check().unwrap();
+        assert_eq!(draft.personal.extras.name_of(2), Some("B"));
+        assert_eq!(draft.personal_by_rooms().extras.name_of(2), Some("C"));
+    }
+
     #[test]
     fn personal_data_has_a_maximum_length() {
         assert!(faults(|_| {}).is_empty());

@@ -363,6 +363,17 @@ async fn the_owner_is_told_of_a_free_upgrade_with_each_room_that_is_left() {
         assert!(text.contains(row), "{row} is not in {text}");
     }
     assert!(!text.contains("Anong"), "{text}");
+
+    let desk = app.partner("chain");
+    let tonight = hotel.hold("2027-01-10", "2027-01-11", 1);
+    let path = app.guest("ann").books_with(&tonight, &json!({})).await.expect(201).location();
+    desk.post_once(&format!("{path}/check-in"), &json!({})).await.expect(200);
+    let upgrade = json!({"room_type_id": hotel.kinds[1].room_type, "initiated_by": "hotel"});
+    desk.patch(&format!("{path}/rooms/1"), &upgrade).await.expect(200);
+    smtp.mail("o@example.com", 8).await;
+    let mails = smtp.with("to", "o@example.com");
+    let subjects = mails.iter().map(|it| it["subject"].as_str().unwrap());
+    assert_eq!(subjects.filter(|it| it.starts_with("Free upgrade")).count(), 2, "also in house");
     app.close().await;
 }
 

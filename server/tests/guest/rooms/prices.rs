@@ -131,3 +131,20 @@ pub(super) async fn wait_for_payment(resort: &Resort<'_>, path: &str, sum: &str,
     })
     .await;
 }
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn nights_keep_their_meals_and_their_order_when_others_move_and_the_stay_shifts() {
+    let app = TestNode::open().await;
+    let resort = Resort::open(&app).await;
+    resort.set_plan(TWIN, &json!({"meal_plan": "breakfast"})).await.expect(200);
+    let path = resort.book(&resort.twins(20, 23, 1)).await;
+    resort.set_plan(TWIN, &json!({})).await.expect(200);
+    let moved = merged(&resort.product(SUITE), &json!({"from": day(22)}));
+    for (target, change) in [(format!("{path}/rooms/1"), moved), (path.clone(), dates(25, 28))] {
+        resort.guest.patch(&target, &change).await.expect(200);
+        let nights = resort.rooms(&path, "/nights").await;
+        assert_eq!(column(&nights[0], "/meal_plan"), ["breakfast", "breakfast", "room_only"]);
+        assert_eq!(column(&nights[0], "/total/amount"), [100_000, 100_000, 250_000]);
+    }
+    app.close().await;
+}

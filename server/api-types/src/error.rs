@@ -51,6 +51,8 @@ pub enum Error {
     ExceptionByGuest,
     /// An agreed price is not in this currency.
     AgreedCurrency(Currency),
+    /// A change names a room that was given up.
+    RoomGivenUp,
     /// The transfer has made its booking before the request to cancel could end the wait for it.
     PaidMeanwhile,
     /// A change contains only part of the guest's data, and the rest has been erased.

@@ -70,7 +70,7 @@ pub struct StayQuote {
     /// The part of the total that is paid at booking; the rest is paid later.
     pub deposit: Money,
     /// Sorted by deadline; after the last one the fee is the whole total. Empty: free until
-    /// check-in.
+    /// check-in. After a change, a fee that was already due remains: see the booking's `policy`.
     pub cancellation: Vec<TierView>,
 }
 

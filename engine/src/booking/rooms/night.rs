@@ -18,6 +18,8 @@ pub struct RoomNight {
     pub rate_plan: RatePlanIx,
     /// See [`Line::meals`].
     pub meals: Option<MealPlan>,
+    /// Then its meals are those of the plan that it was sold with.
+    pub is_moved_by_hotel: bool,
     /// As listed for the adults.
     pub price: Amount,
     /// What the children add.
@@ -34,7 +36,7 @@ pub struct RoomNight {
     pub is_agreed: bool,
 }
 
-stored!(RoomNight { room_type, rate_plan, meals, price, extra, discount, inclusive, taxes, parts, supplements } tagged {} { is_agreed });
+stored!(RoomNight { room_type, rate_plan, meals, is_moved_by_hotel, price, extra, discount, inclusive, taxes, parts, supplements } tagged {} { is_agreed });
 
 impl RoomNight {
     /// A night that has no price yet.
@@ -47,6 +49,7 @@ impl RoomNight {
             room_type,
             rate_plan,
             meals,
+            is_moved_by_hotel: false,
             price: Amount::ZERO,
             extra: Amount::ZERO,
             discount: Amount::ZERO,
@@ -55,6 +58,13 @@ impl RoomNight {
             parts: Parts::default(),
             supplements: Vec::new(),
             is_agreed: false,
+        }
+    }
+
+    pub(crate) fn without_price(&self) -> Self {
+        Self {
+            is_moved_by_hotel: self.is_moved_by_hotel,
+            ..Self::unpriced(self.room_type, self.rate_plan, self.meals)
         }
     }
 

@@ -176,13 +176,16 @@ impl Change<'_> {
             return Err(Code::NotFound);
         }
         let room_type = tariff.room_type.ix;
-        let sold = nearest.filter(|it| it.rate_plan == rate_plan).and_then(|it| it.meals);
+        let sold = nearest
+            .filter(|it| it.rate_plan == rate_plan && !it.is_moved_by_hotel)
+            .and_then(|it| it.meals);
         let unpriced =
             RoomNight::unpriced(room_type, rate_plan, sold.or(Some(tariff.plan.draft.meal_plan)));
         Ok(match own {
-            Some(own) if self.is_hotels_move() => {
-                (RoomNight { room_type, rate_plan, ..own.clone() }, Source::MovedByHotel)
-            }
+            Some(own) if self.is_hotels_move() => (
+                RoomNight { room_type, rate_plan, is_moved_by_hotel: true, ..own.clone() },
+                Source::MovedByHotel,
+            ),
             Some(_) => (unpriced, Source::Moved),
             None => (unpriced, Source::Added),
         })

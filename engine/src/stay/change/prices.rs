@@ -45,12 +45,7 @@ impl Change<'_> {
         let prices = split(agreed.checked_sub(past)?, &vec![Amount::ZERO; open.len()])?;
         for (night, price) in open.iter_mut().zip(prices) {
             let taxes = night.taxes.or(Some(taxes));
-            **night = RoomNight {
-                price,
-                taxes,
-                is_agreed: true,
-                ..RoomNight::unpriced(night.room_type, night.rate_plan, night.meals)
-            };
+            **night = RoomNight { price, taxes, is_agreed: true, ..night.without_price() };
         }
         reprice(&mut open)
     }
@@ -100,7 +95,7 @@ impl Change<'_> {
                     .zip(amounts)
                     .filter(|it| it.1 > Amount::ZERO)
                     .collect(),
-                ..RoomNight::unpriced(night.room_type, night.rate_plan, night.meals)
+                ..night.without_price()
             };
             nights.push(night);
         }

@@ -41,6 +41,7 @@ struct RoomNight {
     room_type: u32,
     rate_plan: u32,
     meals: Option<MealPlan>,
+    is_moved_by_hotel: bool,
     /// As listed for the adults.
     price: i64,
     /// What the children add.
@@ -67,6 +68,7 @@ impl RoomNight {
             room_type,
             rate_plan,
             meals: None,
+            is_moved_by_hotel: false,
             price: 0,
             extra: 0,
             discount: 0,
@@ -89,6 +91,7 @@ impl RoomNight {
             room_type: line.room_type,
             rate_plan: line.rate_plan,
             meals: line.meals,
+            is_moved_by_hotel: false,
             price: price.listed[at] - line.extras[at],
             extra: line.extras[at],
             discount: price.listed[at] - discounted,

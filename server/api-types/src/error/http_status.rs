@@ -53,6 +53,11 @@ impl From<Error> for Problem {
                 "currency.mismatch",
                 message!("this is sold in {currency}", currency = currency.code()),
             ),
+            Error::RoomGivenUp => Self::new(
+                StatusCode::CONFLICT,
+                "booking.state",
+                "This room was given up. Add another room instead.",
+            ),
             Error::PaidMeanwhile => Self::version_mismatch().of_request(),
             Error::GuestErased => {
                 Self::field("/guest", "field.required", "the guest's data has been erased")
@@ -602,7 +607,9 @@ fn detail(code: Code) -> &'static str {
         Code::KeyReused => "This Idempotency-Key was used for another request; use a new key.",
         Code::KeysFull => "No more idempotency keys can be stored right now; try again later.",
         Code::ReferenceDuplicate => "You have already used this client_reference.",
-        Code::StayTooShort => "A stay needs at least one night: check_out must be after check_in.",
+        Code::StayTooShort => {
+            "A stay needs at least one night: check_out must be after check_in, also for a room with dates of its own."
+        }
         Code::StayTooLong => "The stay is longer than the hotel allows.",
         Code::StayInPast => "Check-in is before today at the hotel.",
         Code::StayBeyondHorizon => "The stay includes nights that cannot be sold yet.",

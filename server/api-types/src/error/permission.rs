@@ -21,6 +21,8 @@ pub enum PermissionError {
     NotOwner,
     /// The caller is a clerk or a viewer, or has the key of one.
     LimitedRole,
+    /// A clerk adds to a complimentary or agreed stay.
+    EnlargedByClerk,
     /// The caller is a visitor, or has the token of one booking.
     NoAccount,
     /// The caller's organisation is suspended.
@@ -49,6 +51,9 @@ impl From<PermissionError> for Problem {
             PermissionError::LimitedRole => {
                 Self::forbidden("Your role does not allow this; ask an owner of the organisation.")
             }
+            PermissionError::EnlargedByClerk => Self::forbidden(
+                "A clerk cannot add rooms, nights or guests to a stay that is complimentary or has an agreed price.",
+            ),
             PermissionError::NoAccount => {
                 Self::forbidden("This operation needs an account; sign in.")
             }

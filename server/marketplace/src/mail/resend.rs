@@ -30,7 +30,12 @@ pub async fn resend_confirmation(
             return Err(Error::judged(Code::BookingState.into(), app.reader()));
         }
         if app.personal_of(&found.booking).is_none_or(|it| it.guest.email.is_empty()) {
-            return Err(Problem::field("/guest/email", "field.missing", "is missing").into());
+            return Err(Problem::field(
+                "/guest/email",
+                "field.missing",
+                "the booking has no e-mail address",
+            )
+            .into());
         }
         tally::count(app, transaction, Counted::Confirmations(booking))?;
         let is_test = found.hotel.draft.property_type == Filters::TEST_HOTEL;

@@ -146,5 +146,14 @@ async fn nights_keep_their_meals_and_their_order_when_others_move_and_the_stay_s
         assert_eq!(column(&nights[0], "/meal_plan"), ["breakfast", "breakfast", "room_only"]);
         assert_eq!(column(&nights[0], "/total/amount"), [100_000, 100_000, 250_000]);
     }
+    let upgrade = merged(&resort.product(SUITE), &json!({"initiated_by": "hotel"}));
+    resort.desk.patch(&format!("{path}/rooms/1"), &upgrade).await.expect(200);
+    resort.guest.patch(&path, &dates(24, 26)).await.expect(200);
+    let nights = resort.rooms(&path, "/nights").await;
+    assert_eq!(
+        column(&nights[0], "/meal_plan"),
+        ["room_only", "breakfast"],
+        "what each was sold with"
+    );
     app.close().await;
 }

@@ -42,7 +42,9 @@ async fn staff_override_their_rules_but_not_the_count_and_clerks_agree_no_price(
         assert_eq!(bill(&longer), [200_000, 0, 0, 100_000], "{route:?}");
         assert_eq!(bill(&route.change(desk, &path, &agreed, &none).await), [150_000, 0, 0, 50_000]);
         assert_eq!(resort.rooms(&path, "/agreed").await, [true]);
-        route.change(clerk, &path, &dates(19, 22), &none).await.refuses(403, "auth.forbidden");
+        for other in [dates(19, 22), dates(19, 21)] {
+            route.change(clerk, &path, &other, &none).await.refuses(403, "auth.forbidden");
+        }
         let shorter = route.change(clerk, &path, &dates(20, 21), &none).await;
         assert_eq!(bill(&shorter), [75_000, 0, 25_000, 0]);
 

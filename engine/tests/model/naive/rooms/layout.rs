@@ -168,13 +168,14 @@ impl Change<'_> {
         let mut unpriced =
             RoomNight::unpriced(date, room_type, rate_plan, self.shares_today(edit.stay.start));
         unpriced.meals = match nearest {
-            Some(night) if night.rate_plan == rate_plan => night.meals,
+            Some(night) if night.rate_plan == rate_plan && !night.is_moved_by_hotel => night.meals,
             _ => Some(plan.draft.meal_plan),
         };
         Ok(match own {
-            Some(own) if self.is_hotels_move() => {
-                (RoomNight { room_type, rate_plan, ..own.clone() }, Source::MovedByHotel)
-            }
+            Some(own) if self.is_hotels_move() => (
+                RoomNight { room_type, rate_plan, is_moved_by_hotel: true, ..own.clone() },
+                Source::MovedByHotel,
+            ),
             Some(_) => (unpriced, Source::Moved),
             None => (unpriced, Source::Added),
         })

@@ -92,9 +92,11 @@ fn agree(layout: &mut Layout, agreed: i64) -> Result<(), Code> {
         return Err(Code::PriceOutOfRange);
     }
     for (&at, price) in open.iter().zip(evenly(rest, open.len())) {
-        let RoomNight { date, room_type, rate_plan, meals, shares, .. } = room.nights[at];
+        let RoomNight { date, room_type, rate_plan, meals, is_moved_by_hotel, shares, .. } =
+            room.nights[at];
         let unpriced = RoomNight::unpriced(date, room_type, rate_plan, shares);
-        room.nights[at] = RoomNight { meals, price, is_agreed: true, ..unpriced };
+        room.nights[at] =
+            RoomNight { meals, is_moved_by_hotel, price, is_agreed: true, ..unpriced };
     }
     room.reprice(&open);
     Ok(())
@@ -146,7 +148,8 @@ impl Change<'_> {
         let positions = layout.positions(sources);
         let mut kept: Vec<_> = room.nights.iter().map(|night| Some(night.discount)).collect();
         for &at in &positions {
-            let RoomNight { date, room_type, rate_plan, meals, .. } = room.nights[at];
+            let RoomNight { date, room_type, rate_plan, meals, is_moved_by_hotel, .. } =
+                room.nights[at];
             let plan = &self.model.plans[rate_plan as usize].draft;
             let listed = self.model.rate(rate_plan, date).price?;
             room.nights[at] = RoomNight {
@@ -155,6 +158,7 @@ impl Change<'_> {
                 inclusive: plan.tax_inclusive,
                 supplements: self.model.sold_supplements(rate_plan, date, &self.guests(&room)),
                 meals,
+                is_moved_by_hotel,
                 ..RoomNight::unpriced(date, room_type, rate_plan, self.shares_today(room.check_in))
             };
             kept[at] = None;

@@ -62,12 +62,16 @@ impl OnBehalfOf<'_> {
             new.numbers.clone().any(|number| {
                 let old = old.get(old.partition_point(|it| it.numbers.end <= number));
                 old.is_none_or(|old| {
-                    new.nights.len() > old.nights.len() || guests(new) > guests(old)
+                    // On other dates, the agreed price would be lost.
+                    let is_agreed = old.nights.iter().any(|night| night.is_agreed);
+                    new.nights.len() > old.nights.len()
+                        || guests(new) > guests(old)
+                        || (is_agreed && new.stay().within(old.stay()) != new.stay())
                 })
             })
         };
         if after.numbered_rooms().iter().any(has_grown) {
-            return Err(Error::Permission(PermissionError::LimitedRole));
+            return Err(Error::Permission(PermissionError::EnlargedByClerk));
         }
         Ok(())
     }

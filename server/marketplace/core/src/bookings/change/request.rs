@@ -57,6 +57,9 @@ impl Change<'_> {
     fn room_change(&self, draft: &RoomDraft) -> Result<RoomChange, Error> {
         let RoomDraft { number, gives_up, from, check_in, check_out, adults, .. } = *draft;
         let room = self.found.booking.terms.room(number).ok_or(Error::NotFound(Thing::Room))?;
+        if room.is_given_up {
+            return Err(Error::RoomGivenUp);
+        }
         if from.is_some_and(|from| !room.stay().with(check_in, check_out).contains(from)) {
             return Err(
                 Problem::field("/from", "field.range", "must be one of the room's nights").into()

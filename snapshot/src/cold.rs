@@ -99,7 +99,8 @@ fn contents_of(rows: &[Row], has_preface: bool) -> Vec<u8> {
         codec::encode_into(&(row.names(), row), &mut encoded);
         by_length.entry(encoded.len()).or_default().extend_from_slice(&encoded);
     }
-    let mut contents = Vec::new();
+    let of_groups: usize = by_length.values().map(|rows| 16 + rows.len()).sum();
+    let mut contents = Vec::with_capacity(8 + 32 * rows.len() + of_groups);
     if has_preface {
         let names = rows.iter().flat_map(|row| row.names().each());
         let preface: Vec<_> = names.map(|name| name.digest().to_le_bytes()).collect();
@@ -107,7 +108,6 @@ fn contents_of(rows: &[Row], has_preface: bool) -> Vec<u8> {
         contents.extend(preface.as_flattened());
     }
     for (length, rows) in by_length {
-        contents.reserve(16 + rows.len());
         contents.extend((length as u64).to_le_bytes());
         contents.extend(((rows.len() / length) as u64).to_le_bytes());
         for column in 0..length {

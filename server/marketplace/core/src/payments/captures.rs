@@ -18,8 +18,10 @@ use crate::payments::settle::{self, Stall};
 /// A booking as it was before its capture, and how that has ended.
 pub type Captured = (Arc<Booking>, Step);
 
-/// A booking, and whether its step is in the log.
-pub type Ended = (Arc<Booking>, Result<(), Stall>);
+/// Whether a step is in the log, with the booking after it if the log has returned that.
+pub type Recorded = Result<Option<Arc<Booking>>, Stall>;
+
+pub type Ended = (Arc<Booking>, Recorded);
 
 /// Returns one result for each capture, in any order.
 pub async fn record_all(app: &App, captures: Vec<Captured>) -> Vec<Ended> {
@@ -34,10 +36,10 @@ pub async fn record_all(app: &App, captures: Vec<Captured>) -> Vec<Ended> {
     let mut alone = Vec::new();
     for (booking, step) in captures {
         if let Some(Ok(applied)) = outcomes.next()
-            && matches!(applied.made, Outcome::BookingChanged(_))
+            && let Outcome::BookingChanged(after) = applied.made
         {
             settle::count_end(&step);
-            ended.push((booking, Ok(())));
+            ended.push((booking, Ok(Some(after))));
         } else {
             alone.push(record_alone(app, booking, step));
         }
@@ -49,5 +51,5 @@ pub async fn record_all(app: &App, captures: Vec<Captured>) -> Vec<Ended> {
 async fn record_alone(app: &App, booking: Arc<Booking>, step: Step) -> Ended {
     let number = |now: &Booking| (!now.payment.is_captured()).then_some(now.payment.steps().len());
     let recorded = settle::record_end(app, &booking, &step, number).await;
-    (booking, recorded.map_err(Stall::Log))
+    (booking, recorded.map(|()| None).map_err(Stall::Log))
 }

@@ -4,7 +4,7 @@
 //! hotel's list, and meanwhile and afterwards at those that change. **Invariant:** the thread that
 //! applies the log never waits for it, and one booking has one step under way at a time.
 
-use std::collections::{BTreeSet, HashMap, HashSet, VecDeque};
+use std::collections::{BTreeSet, HashMap, VecDeque};
 use std::pin::pin;
 use std::sync::Arc;
 
@@ -24,7 +24,7 @@ use super::by_hand::Open;
 use crate::jobs::{Changes, Job, OnLoss};
 use crate::outbound::{Breaker, Retries};
 use crate::payments::Unanswered;
-use crate::payments::captures::{self, Captured, Ended};
+use crate::payments::captures::{self, Captured, Ended, Recorded};
 use crate::payments::limits::{
     BOOKINGS_AT_ONCE, BOOKINGS_PER_TURN, CAPTURES_TOGETHER_MAX, CHANGED_BOOKINGS_MAX,
     PAYMENTS_LOOK_EVERY, PROVIDER_PAUSE_MAX_MS, STEP_PAUSE_FIRST_MS, STEP_PAUSE_MAX_MS,
@@ -80,7 +80,7 @@ impl Worker {
                     }
                     Some((booking, result)) = term.running.next() => match result {
                         Ok(Some(capture)) => term.captured.push((booking, capture)),
-                        Ok(None) => term.ended(&booking, Ok(())),
+                        Ok(None) => term.ended(&booking, Ok(None)),
                         Err(stall) => term.ended(&booking, Err(stall)),
                     },
                     () = yield_now(), if backlog.is_some() => {
@@ -129,8 +129,9 @@ type Stepped = (Arc<Booking>, Result<Option<Step>, Stall>);
 /// its balance.
 struct Term<'a> {
     app: &'a App,
-    /// Those that are ready, running, or waiting for a retry. Each is looked at again afterwards.
-    busy: HashSet<BookingId>,
+    /// Those that are ready, running, or waiting for a retry, and whether they have changed meanwhile.
+    /// Each is looked at again afterwards.
+    busy: HashMap<BookingId, bool>,
     ready: VecDeque<BookingId>,
     running: FuturesUnordered<BoxFuture<'a, Stepped>>,
     /// They gather while earlier ones are being recorded.
@@ -148,7 +149,7 @@ impl<'a> Term<'a> {
     fn new(app: &'a App) -> Self {
         Self {
             app,
-            busy: HashSet::new(),
+            busy: HashMap::new(),
             ready: VecDeque::new(),
             running: FuturesUnordered::new(),
             captured: Vec::new(),
@@ -161,17 +162,21 @@ impl<'a> Term<'a> {
     }
 
     fn look_at(&mut self, id: BookingId) {
-        if self.busy.contains(&id) {
-            return;
+        if let Some(has_changed) = self.busy.get_mut(&id) {
+            *has_changed = true;
+        } else if let Some(booking) = self.app.reader().booking(id) {
+            self.plan(&booking);
         }
-        let booking = self.app.reader().booking(id);
-        match booking.map(|booking| settle::need(self.app, &booking)) {
-            Some(Need::Now) => {
-                self.busy.insert(id);
-                self.ready.push_back(id);
+    }
+
+    fn plan(&mut self, booking: &Booking) {
+        match settle::need(self.app, booking) {
+            Need::Now => {
+                self.busy.insert(booking.id, false);
+                self.ready.push_back(booking.id);
             }
-            Some(Need::At(at)) => _ = self.balances.insert((at, id)),
-            Some(Need::Nothing) | None => {}
+            Need::At(at) => _ = self.balances.insert((at, booking.id)),
+            Need::Nothing => {}
         }
     }
 
@@ -225,15 +230,17 @@ impl<'a> Term<'a> {
         }
     }
 
-    fn ended(&mut self, booking: &Booking, result: Result<(), Stall>) {
+    fn ended(&mut self, booking: &Booking, result: Recorded) {
         let id = booking.id;
         let method = &booking.payment.method;
         let now = self.app.now_ms();
         let Err(stall) = result else {
             self.down.remove(method);
             self.failing.remove(&id);
-            self.busy.remove(&id);
-            return self.look_at(id);
+            return match (self.busy.remove(&id), result) {
+                (Some(false), Ok(Some(after))) => self.plan(&after),
+                _ => self.look_at(id),
+            };
         };
         let before = self.failing.get(&id).copied();
         let mut is_news = before.is_none();

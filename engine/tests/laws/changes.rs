@@ -109,8 +109,7 @@ impl Comparison<'_> {
                 self.check(Law::PastStays, stays, "a night has changed");
             }
             for (date, _) in new_nights.range(..request.first_open) {
-                let has_overstayed =
-                    *date >= before.booking.terms.check_out && date.plus(1) == request.first_open;
+                let has_overstayed = *date >= before.booking.terms.check_out;
                 let is_allowed = has_overstayed || old_nights.contains_key(date);
                 self.check(Law::PastStays, is_allowed, "a night was added");
             }

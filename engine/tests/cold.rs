@@ -92,8 +92,9 @@ impl Served {
         let (writer, reader) = load(&captured).unwrap();
         for block in writer.generations().numbers().flat_map(blocks_of) {
             let names = self.files[&block].iter().flat_map(|row| row.names().each());
-            assert!(writer.index_cold_blocks(&[(block, names.map(Name::digest).collect())], 0));
+            assert!(writer.index_cold_blocks(&[(block, names.map(Name::digest).collect())]));
         }
+        writer.finish_cold_index(0, 1);
         assert_eq!(writer.digest(), self.world.writer.digest());
         assert!(findings(&writer).is_empty(), "{:?}", findings(&writer));
         (self.world.writer, self.world.reader) = (writer, reader);

@@ -265,8 +265,8 @@ impl Shelf {
         listed: &[ArchiveSegment],
     ) -> Result<(), ArchiveSegmentError> {
         let generations = Vec::from_iter(writer.generations().numbers());
-        let mut left = generations.len();
-        for some in generations.chunks(2 * load::threads()) {
+        let threads = load::threads();
+        for some in generations.chunks(4 * threads) {
             thread::scope(|scope| {
                 let mut readers = Vec::new();
                 for &generation in some {
@@ -276,11 +276,11 @@ impl Shelf {
                     let segment = segment.ok_or_else(unlisted)?;
                     let opened = self.files().open(&self.segment_path(segment));
                     let mut file = opened.map_err(|error| segment.failed(error))?;
-                    left -= 1;
+
                     readers.push(scope.spawn(move || {
                         let blocks = segment.read_digests(&mut *file, generation)?;
                         writer
-                            .index_cold_blocks(&blocks, left)
+                            .index_cold_blocks(&blocks)
                             .then_some(())
                             .ok_or_else(|| segment.damaged())
                     }));
@@ -290,6 +290,11 @@ impl Shelf {
                 })
             })?;
         }
+        thread::scope(|scope| {
+            for number in (0..threads).filter(|_| !generations.is_empty()) {
+                scope.spawn(move || writer.finish_cold_index(number, threads));
+            }
+        });
         Ok(())
     }
 

@@ -32,11 +32,11 @@ fn id_in([_, rest @ ..]: &Usual) -> u128 {
 }
 
 fn pack(key: &WrappedKey) -> Option<Usual> {
-    key.bytes
-        .as_slice()
-        .try_into()
-        .ok()
-        .filter(|bytes| id_in(bytes) == key.key && *bytes != ELSEWHERE)
+    key.bytes.as_slice().try_into().ok().filter(|bytes| is_usual(bytes, key.key))
+}
+
+fn is_usual(bytes: &Usual, key: u128) -> bool {
+    id_in(bytes) == key && *bytes != ELSEWHERE
 }
 
 fn unpack(bytes: &Usual) -> Option<[WrappedKey; 1]> {
@@ -46,9 +46,16 @@ fn unpack(bytes: &Usual) -> Option<[WrappedKey; 1]> {
 impl Prepared {
     /// Reads the first record of a snapshot's block, and returns its length too.
     pub fn decode(bytes: &[u8]) -> Result<(Self, usize), codec::Error> {
-        let ((guest, keys), read) = decode_first::<(u128, Vec<WrappedKey>)>(bytes)?;
-        let usual = keys.first().filter(|_| keys.len() == 1).and_then(pack);
-        Ok((Self(Guest(guest), usual.unwrap_or(ELSEWHERE), usual.is_none().then_some(keys)), read))
+        // A list of one usual key, read without allocations.
+        if let Ok(((guest, 1, key, length, usual), read)) =
+            decode_first::<(u128, usize, u128, usize, Usual)>(bytes)
+            && length == usual.len()
+            && is_usual(&usual, key)
+        {
+            return Ok((Self(Guest(guest), usual, None), read));
+        }
+        let ((guest, keys), read) = decode_first(bytes)?;
+        Ok((Self(Guest(guest), ELSEWHERE, Some(keys)), read))
     }
 }
 

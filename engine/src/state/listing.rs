@@ -6,7 +6,7 @@
 //! [`GAPS_DROPPED_MAX`] gaps.
 
 use super::booking_table::BookingTable;
-use super::prefetching::COMMANDS_AHEAD;
+
 use super::shared::Shared;
 use crate::command::Principal;
 use crate::ids::{BookingId, PartnerId, UserId};
@@ -139,14 +139,10 @@ impl List {
         Self { first, ..Self::default() }
     }
 
-    /// Counts the bookings of a loaded list that have not left memory.
-    pub(super) fn count_live(&mut self, bookings: &BookingTable) {
-        let mut later = self.entries.iter().skip(COMMANDS_AHEAD);
-        let is_live = |id: &&BookingId| {
-            later.next().inspect(|id| bookings.records.prefetch(id));
-            bookings.contains(id)
-        };
-        self.live = self.entries.iter().filter(is_live).count();
+    /// Counts the bookings of a loaded list that have not left memory, unless their number is known.
+    pub(super) fn count_live(&mut self, known: Option<usize>, bookings: &BookingTable) {
+        self.live =
+            known.unwrap_or_else(|| self.entries.iter().filter(|id| bookings.contains(id)).count());
     }
 
     pub(super) fn push(&mut self, booking: BookingId) {

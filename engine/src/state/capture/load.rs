@@ -64,6 +64,8 @@ pub struct Loading {
     retiring: Option<(Night, Night, u32)>,
     /// By principal; put into the table at the end.
     bookings_of: BTreeMap<Principal, List>,
+    /// Bookings in memory of principals other than guests, whose lists are long.
+    live_of: BTreeMap<Principal, usize>,
     blocks_of: BTreeMap<HotelIx, Vec<BlockId>>,
     lookups: Vec<(u32, u32)>,
 }
@@ -94,6 +96,7 @@ impl State {
             last: None,
             retiring: None,
             bookings_of: BTreeMap::new(),
+            live_of: BTreeMap::new(),
             blocks_of: BTreeMap::new(),
             lookups: Vec::new(),
         }
@@ -306,7 +309,7 @@ impl Loading {
         let by_id_and_principal = || {
             shared.bookings.records.index_loaded();
             for (of, mut list) in self.bookings_of {
-                list.count_live(&shared.bookings);
+                list.count_live(self.live_of.get(&of).copied(), &shared.bookings);
                 shared.bookings_of.load(of.into(), list.into());
             }
             shared.bookings_of.index_loaded();

@@ -99,10 +99,10 @@ impl Writer {
         }
     }
 
-    /// Adds the [digests](crate::cold::Name::digest) in the blocks of a file to the index of a loaded state, which must get every block of
-    /// its [`Self::generations`] before it is used. `more` files follow. False if the state expects other
-    /// names. Several threads may call it at once.
-    pub fn index_cold_blocks(&self, blocks: &[(u64, Vec<u128>)], more: usize) -> bool {
+    /// Gives a loaded state the [digests](crate::cold::Name::digest) in the blocks of a file. Before it is
+    /// used, it needs every block of its [`Self::generations`], and then [`Self::finish_cold_index`]. False
+    /// if it expects other names. Several threads may call it at once.
+    pub fn index_cold_blocks(&self, blocks: &[(u64, Vec<u128>)]) -> bool {
         let mut kept = Vec::new();
         for listed @ (block, digests) in blocks {
             let lane = self.cooling.lane(Lane::of_block(*block));
@@ -115,7 +115,12 @@ impl Writer {
                 return false;
             }
         }
-        self.shared.cold.load(&kept, more);
+        self.shared.cold.load(&kept);
         true
+    }
+
+    /// Each of so many threads must call it with its number, from 0.
+    pub fn finish_cold_index(&self, thread: usize, threads: usize) {
+        self.shared.cold.place_loaded(thread, threads);
     }
 }

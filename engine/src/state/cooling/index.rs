@@ -22,8 +22,6 @@ const REBUILT: (usize, usize) = (7, 10);
 const CHUNK: usize = if cfg!(test) { 7 } else { 1_365 };
 /// Names whose slots are prefetched together.
 const AHEAD: usize = 32;
-/// While it is loaded, a part grows at most by this factor at once.
-const LOAD_GROWTH: usize = 16;
 
 /// What readers see of the cold records.
 pub(crate) struct ColdIndex {
@@ -40,6 +38,8 @@ struct Part {
     chunks: Box<[Box<[Slot]>]>,
     slots: usize,
     taken: usize,
+    /// Entries from files that have no slots yet, in chunks.
+    loaded: Vec<Vec<Slot>>,
 }
 
 #[derive(Clone, Copy, Default)]
@@ -147,11 +147,9 @@ impl ColdIndex {
         digests.into_iter().fold(0, u128::wrapping_add)
     }
 
-    /// Adds blocks with the digests of their names, part by part. A part that must grow makes room for
-    /// `more` calls like this one, but for no more than a few times what it has.
-    pub(super) fn load(&self, blocks: &[&(u64, Vec<u128>)], more: usize) {
+    /// Collects blocks with the digests of their names. They are found after [`Self::place_loaded`].
+    pub(super) fn load(&self, blocks: &[&(u64, Vec<u128>)]) {
         let parts = self.parts.get_or_init(|| (0..PARTS).map(|_| Mutex::default()).collect());
-        let firsts = self.firsts();
         let count: usize = blocks.iter().map(|(_, digests)| digests.len()).sum();
         let mut by_part = Vec::from_iter((0..PARTS).map(|_| Vec::with_capacity(2 * count / PARTS)));
         for (block, digests) in blocks {
@@ -163,19 +161,23 @@ impl ColdIndex {
             }
         }
         for (part, slots) in parts.iter().zip(by_part) {
-            let mut part = lock(part);
-            let needed = part.taken + slots.len();
-            if needed * FULL.1 > part.slots * FULL.0 {
-                part.rebuild(
-                    slots.len() + (more * count / PARTS).min(LOAD_GROWTH * needed),
-                    firsts,
-                );
-            }
-            for some in slots.chunks(AHEAD) {
-                some.iter().for_each(|slot| part.prefetch(slot.mark));
-                some.iter().for_each(|slot| part.add(*slot, firsts));
+            let loaded = &mut lock(part).loaded;
+            match loaded.last_mut() {
+                Some(last) if last.len() + slots.len() <= CHUNK => last.extend(slots),
+                Some(_) => {
+                    let mut next = Vec::with_capacity(CHUNK);
+                    next.extend(slots);
+                    loaded.push(next);
+                }
+                None => loaded.push(slots),
             }
         }
+    }
+
+    /// Builds one part after the other, so that each is in the processor's cache meanwhile.
+    pub(super) fn place_loaded(&self, thread: usize, threads: usize) {
+        let parts = self.parts.get().into_iter().flatten().skip(thread).step_by(threads);
+        parts.for_each(|part| lock(part).rebuild(0, self.firsts()));
     }
 
     /// Frees its memory. For when every block is forgotten.
@@ -232,9 +234,10 @@ impl Part {
     /// Drops the entries of forgotten blocks, and makes room for more than `spare` others.
     #[cold]
     fn rebuild(&mut self, spare: usize, firsts: [u64; 2]) {
-        let old = std::mem::take(self).chunks;
+        let Self { chunks, loaded, .. } = std::mem::take(self);
         let counts = |slot: &Slot| !slot.has(0) && block_of(firsts, slot.tag).is_some();
-        let kept = || old.iter().flatten().copied().filter(counts);
+        let kept =
+            || chunks.iter().flatten().chain(loaded.iter().flatten()).copied().filter(counts);
         self.slots = (kept().count() + spare) * REBUILT.1 / REBUILT.0;
         let chunk = |first: usize| vec![Slot::default(); CHUNK.min(self.slots - first)].into();
         self.chunks = (0..self.slots).step_by(CHUNK).map(chunk).collect();

@@ -3,12 +3,13 @@
 use super::Loading;
 use crate::booking::Booking;
 use crate::codec;
-use crate::command::Owner;
+use crate::command::Principal;
 use crate::few::Few;
 use crate::ids::HotelIx;
 use crate::state::booking_table::{Record, tags_of};
 use crate::state::capture::sales::{Related, Sales};
 use crate::state::owners::Kept;
+use crate::state::prefetching::COMMANDS_AHEAD;
 use crate::stay::Stay;
 
 /// A record whose bookings were all unpacked once.
@@ -25,7 +26,7 @@ pub(super) struct Prepared {
 struct Entry {
     hotel: HotelIx,
     stay: Stay,
-    owner: Owner,
+    principal: Principal,
     tags: Few<u32, 4>,
 }
 
@@ -39,7 +40,7 @@ impl Prepared {
             entries.push(Entry {
                 hotel: terms.hotel,
                 stay: terms.stay(),
-                owner: booking.principal.owner(),
+                principal: booking.principal,
                 tags: tags_of(booking),
             });
             if booking.is_unsettled() {
@@ -63,13 +64,18 @@ impl Loading {
         let table = &shared.bookings;
         let shapes: Vec<_> = record.shapes.iter().map(|shape| table.share(shape)).collect();
 
-        for (sale, entry) in record.sales.into_iter().zip(entries) {
+        let mut later = entries.iter().skip(COMMANDS_AHEAD);
+        for (sale, entry) in record.sales.into_iter().zip(&entries) {
             let Some(shape) = shapes.get(sale.shape).filter(|_| writer.has_hotel(entry.hotel))
             else {
                 return false;
             };
             writer.bookings_count += 1;
-            writer.owners.add(entry.owner, Kept::Bookings);
+            writer.owners.add(entry.principal.owner(), Kept::Bookings);
+            if !entry.principal.is_guest() {
+                *self.live_of.entry(entry.principal).or_default() += 1;
+            }
+            later.next().inspect(|later| shared.arrivals.prefetch::<true>(later.hotel));
             shared.arrivals.load(entry.hotel, entry.stay, sale.id);
             let place =
                 table.records.load(sale.id, Record { shape: shape.clone(), values: sale.values });

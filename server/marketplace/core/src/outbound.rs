@@ -3,10 +3,13 @@
 //! It knows no protocol and keeps no queue. A [`Breaker`] is a value that reads no clock, so its
 //! owner can replicate it. **Invariant:** every call ends within its service's timeout.
 
+use std::cell::RefCell;
+use std::collections::BTreeMap;
 use std::time::Duration;
 
 use holdfast_engine::civil::LogTimeMs;
 use holdfast_engine::codec::{Decode, Encode};
+use metrics::{Counter, Histogram};
 use tokio::time::timeout;
 
 use crate::{clock, random};
@@ -37,12 +40,25 @@ impl Service {
             Ok(Err(error)) => ("failed", Err(error)),
             Err(_) => ("timeout", Err(TimedOut.into())),
         };
-        let service = self.name;
-        metrics::counter!("holdfast_outbound_calls_total", "service" => service, "result" => result)
-            .increment(1);
-        metrics::histogram!("holdfast_outbound_call_seconds", "service" => service)
-            .record(clock::timer() - began);
+        self.count(result, clock::timer() - began);
         answer
+    }
+
+    fn count(self, result: &'static str, took: Duration) {
+        thread_local! {
+            /// Every booking makes two calls, and the recorder is slow to find metrics with labels.
+            static METRICS: RefCell<BTreeMap<[&'static str; 2], (Counter, Histogram)>> = RefCell::default();
+        }
+        let service = self.name;
+        METRICS.with_borrow_mut(|known| {
+            let (calls, seconds) = known.entry([service, result]).or_insert_with(|| {
+                let labels = [("service", service), ("result", result)];
+                let calls = metrics::counter!("holdfast_outbound_calls_total", &labels);
+                (calls, metrics::histogram!("holdfast_outbound_call_seconds", "service" => service))
+            });
+            calls.increment(1);
+            seconds.record(took);
+        });
     }
 }
 

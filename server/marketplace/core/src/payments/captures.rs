@@ -33,16 +33,20 @@ pub async fn record_all(app: &App, captures: Vec<Captured>) -> Vec<Ended> {
     }
     let mut outcomes = round.submit(app).await.unwrap_or_default().into_iter();
     let mut ended = Vec::with_capacity(captures.len());
+    let mut recorded = Vec::with_capacity(captures.len());
     let mut alone = Vec::new();
     for (booking, step) in captures {
         if let Some(Ok(applied)) = outcomes.next()
             && let Outcome::BookingChanged(after) = applied.made
         {
-            settle::count_end(&step);
+            recorded.push(step);
             ended.push((booking, Ok(Some(after))));
         } else {
             alone.push(record_alone(app, booking, step));
         }
+    }
+    for alike in recorded.chunk_by(|one, next| one.state == next.state) {
+        alike.first().inspect(|step| settle::count_ends(step, alike.len()));
     }
     ended.extend(join_all(alone).await);
     ended

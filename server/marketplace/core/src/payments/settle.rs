@@ -184,12 +184,13 @@ pub(super) async fn record_end(
         Ok::<_, Error>(())
     });
     recorded.await?;
-    count_end(ended);
+    count_ends(ended, 1);
     Ok(())
 }
 
-pub(super) fn count_end(ended: &Step) {
+/// Counts so many steps that have ended like this one.
+pub(super) fn count_ends(ended: &Step, steps: usize) {
     let result = if ended.state == State::Done { "done" } else { "failed" };
     metrics::counter!("holdfast_payment_steps_total", "kind" => ended.kind.name(), "result" => result)
-        .increment(1);
+        .increment(steps as u64);
 }

@@ -4,7 +4,7 @@
 //! hotel's list, and meanwhile and afterwards at those that change. **Invariant:** the thread that
 //! applies the log never waits for it, and one booking has one step under way at a time.
 
-use std::collections::{BTreeSet, HashMap, VecDeque};
+use std::collections::{BTreeMap, BTreeSet, HashMap, VecDeque};
 use std::pin::pin;
 use std::sync::Arc;
 
@@ -140,9 +140,9 @@ struct Term<'a> {
     recording: FuturesUnordered<BoxFuture<'a, Vec<Ended>>>,
     retries: BTreeSet<(LogTimeMs, BookingId)>,
     balances: BTreeSet<(LogTimeMs, BookingId)>,
-    failing: HashMap<BookingId, Breaker>,
+    failing: BTreeMap<BookingId, Breaker>,
     /// By method.
-    down: HashMap<String, Breaker>,
+    down: BTreeMap<String, Breaker>,
 }
 
 impl<'a> Term<'a> {
@@ -156,8 +156,8 @@ impl<'a> Term<'a> {
             recording: FuturesUnordered::new(),
             retries: BTreeSet::new(),
             balances: BTreeSet::new(),
-            failing: HashMap::new(),
-            down: HashMap::new(),
+            failing: BTreeMap::new(),
+            down: BTreeMap::new(),
         }
     }
 

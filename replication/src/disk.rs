@@ -3,6 +3,9 @@
 
 use std::io::Write;
 use std::sync::Arc;
+use std::thread;
+
+use crate::limits::LAST_WORDS_WAIT;
 
 /// A write or a sync that failed.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
@@ -33,7 +36,10 @@ pub fn abort_process() -> OnDiskFailure {
         );
         // Logging may be buffered or off, and a test captures `eprintln!`. The operator must still
         // learn why the process ended.
-        let _ = writeln!(std::io::stderr(), "holdfast: {failure}; ending the process");
+        // It must end even if nobody reads its output.
+        let line = format!("holdfast: {failure}; ending the process\n");
+        let _ = thread::Builder::new().spawn(move || std::io::stderr().write_all(line.as_bytes()));
+        thread::sleep(LAST_WORDS_WAIT);
         std::process::abort();
     })
 }

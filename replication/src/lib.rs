@@ -93,12 +93,12 @@ pub use log::{Damage, GuardError, GuardLag, LogDamage, LogError};
 pub use member::{Change, ChangeError, MemberRole, MemberStatus};
 pub use node::AdmissionDeadline;
 pub use node::{
-    BackupLog, ChangeFeed, ConfirmError, FatalError, Freshness, Membership, NoAnswer, Node,
-    OpenError, Question, Questions, Role, ScanError, Scanned, SnapshotTaker, Status, Stuck, Topic,
-    Verification, VersionStatus,
+    BackupLog, ChangeFeed, ConfirmError, DamagedFile, FatalError, Freshness, Membership, NoAnswer,
+    Node, OpenError, Question, Questions, Role, ScanError, Scanned, SnapshotTaker, Status, Stuck,
+    Topic, Verification, VersionStatus,
 };
 pub use observer::Observer;
-pub use options::{Autopilot, Cluster, Host, OnProgress, Options, Progress, Timers};
+pub use options::{Autopilot, Cluster, CopyInBackup, Host, OnProgress, Options, Progress, Timers};
 pub use peer::pem::{Pem, PemError};
 pub use peer::tls::{TlsError, TlsFiles, WILDCARD_NAME, node_name};
 pub use reads::{LeadershipError, ReadIndex};

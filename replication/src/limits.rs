@@ -79,9 +79,13 @@ pub const SNAPSHOT_LOOK_EVERY: Duration = Duration::from_secs(60);
 
 /// Fastest correction of log time towards the wall clock, in parts per million of elapsed time.
 pub const SLEW_PPM_MAX: u64 = 500;
-/// How far the wall clock may be ahead of the log's last entry at a start, in milliseconds: 366
-/// days. Log time never goes back, so a machine with a wrong year must not set it.
-pub const CLOCK_AHEAD_MS_MAX: u64 = 366 * 24 * 3_600 * 1_000;
+/// Days by which the wall clock may be ahead of the log's last entry at a start, by default. Log time
+/// never goes back, so a machine with a wrong year must not set it.
+pub const CLOCK_GAP_DAYS_DEFAULT: u16 = 90;
+/// How near another member's clock must be to confirm a longer gap, in milliseconds.
+pub const CLOCK_CONFIRMED_WITHIN_MS: u64 = 3_600_000;
+/// Transfers of one snapshot after which its sender checks the file.
+pub const SNAPSHOT_TRANSFERS_UNCHECKED: u32 = 3;
 /// Difference between log time and wall clock that raises an alarm, in milliseconds.
 pub const CLOCK_SKEW_ALARM_MS: u64 = 1_000;
 
@@ -300,3 +304,5 @@ pub const QUESTIONS_QUEUED_MAX: usize = 64;
 pub const QUESTION_WAIT_MAX: Duration = Duration::from_secs(5);
 /// The size of the answer to a question, in bytes.
 pub const ANSWER_BYTES_MAX: usize = 8 * 1024 * 1024;
+/// How long a process whose disk has failed lets its last lines be written.
+pub const LAST_WORDS_WAIT: Duration = Duration::from_millis(250);

@@ -33,6 +33,7 @@ pub use error::LogError;
 pub(crate) use group::LogStore;
 pub use guard::{GuardError, GuardLag};
 pub use record::Damage;
+pub(crate) use salvage::{Covered, Remains};
 
 use crate::GroupId;
 use crate::clock::TimeSource;
@@ -51,6 +52,8 @@ pub(crate) struct LogOptions {
     pub dir: PathBuf,
     /// Start with what is left of a log that lost acknowledged entries.
     pub accept_loss: bool,
+    /// What is not lost even then.
+    pub covered: Covered,
     /// The node has no peers and Raft has a thread of its own, so no heartbeat is late if Raft
     /// waits for the disk. It then writes small entries itself (ADR 0028).
     pub standalone: bool,

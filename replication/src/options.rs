@@ -9,20 +9,26 @@ use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
 
+use bytes::Bytes;
 use futures_util::future::BoxFuture;
 use holdfast_engine::Able;
 use holdfast_engine::limits::ARCHIVE_DAYS_DEFAULT;
+use holdfast_snapshot::ArchiveSegment;
 
 use crate::GroupId;
 use crate::clock::{SystemTimeSource, TimeSource};
 use crate::disk::{OnDiskFailure, abort_process};
 use crate::limits::{
-    DISK_RESERVE_BYTES_DEFAULT, ELECTION_TIMEOUT_DEFAULT, FEED_BYTES_DEFAULT, HEARTBEAT_DEFAULT,
-    LOG_KEPT_ENTRIES_DEFAULT,
+    CLOCK_GAP_DAYS_DEFAULT, DISK_RESERVE_BYTES_DEFAULT, ELECTION_TIMEOUT_DEFAULT,
+    FEED_BYTES_DEFAULT, HEARTBEAT_DEFAULT, LOG_KEPT_ENTRIES_DEFAULT,
 };
 use crate::observer::Observer;
 use crate::peer::tls::TlsFiles;
 use crate::state_machine::Follower;
+
+/// Reads the file of a segment from the backup, if it is there.
+pub type CopyInBackup =
+    Arc<dyn Fn(ArchiveSegment) -> BoxFuture<'static, Option<Bytes>> + Send + Sync>;
 
 /// How far a node has replayed its log at a start.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -129,8 +135,11 @@ pub struct Options {
     pub observer: Option<Arc<dyn Observer>>,
     /// Start with the rest of a log that has lost acknowledged entries. For standalone nodes.
     pub accept_loss: bool,
-    /// Start although the wall clock is more than `CLOCK_AHEAD_MS_MAX` past the log's last entry.
+    /// Start although the wall clock is more than `clock_gap_days` past the log's last entry, and no other
+    /// member confirms it.
     pub accept_clock: bool,
+    pub clock_gap_days: u16,
+    pub copy_in_backup: Option<CopyInBackup>,
     /// Whether Raft has a runtime of its own, so that load from HTTP cannot starve it. Otherwise it
     /// uses the runtime that opens the node.
     pub own_threads: bool,
@@ -169,6 +178,8 @@ impl Options {
             observer: None,
             accept_loss: false,
             accept_clock: false,
+            clock_gap_days: CLOCK_GAP_DAYS_DEFAULT,
+            copy_in_backup: None,
             own_threads: true,
             on_disk_failure: abort_process(),
             able: Able::default(),

@@ -8,6 +8,7 @@
 
 pub(crate) mod begin;
 mod cold;
+mod damage;
 pub(crate) mod head;
 pub(crate) mod incoming;
 mod install;
@@ -108,6 +109,7 @@ pub(crate) struct Snapshots {
     newest: Mutex<Option<Newest>>,
     sending: Sending,
     cold: ColdFiles,
+    hints: Mutex<damage::Hints>,
     /// Held while a snapshot is written, from the capture until openraft knows the file. The
     /// capture itself ends earlier.
     pub(crate) writing: Arc<tokio::sync::Mutex<()>>,
@@ -147,7 +149,7 @@ impl Snapshots {
         let opened = Self {
             dir, shelf, cluster, group, time, able,
             newest, sending, writing, receiving, senders, storing_segment: Mutex::default(),
-            cold: ColdFiles::default(),
+            cold: ColdFiles::default(), hints: Mutex::default(),
         };
         Ok(opened)
     }

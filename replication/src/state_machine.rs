@@ -90,6 +90,10 @@ impl StateMachine {
         self
     }
 
+    pub fn roster(&self) -> &Roster {
+        &self.roster
+    }
+
     /// Sets the reader of this state, whose rules choose the format of snapshots.
     #[must_use]
     pub fn with_reader(mut self, reader: Reader) -> Self {

@@ -17,10 +17,11 @@ use crate::raft_types::Vote;
 
 impl Log {
     pub fn open(options: LogOptions) -> Result<Self, LogError> {
-        let LogOptions { dir, accept_loss, standalone, time, on_disk_failure, observer } = options;
+        let LogOptions { dir, accept_loss, standalone, time, on_disk_failure, observer, covered } =
+            options;
         let (log_dir, guard_path) = (rocks_dir(&dir), guard_path(&dir));
         let marks = if accept_loss {
-            salvage::salvage(&log_dir, &guard_path)?
+            salvage::salvage(&dir, &covered)?
         } else {
             agreed(&log_dir, &guard_path)?
         };
@@ -37,7 +38,7 @@ impl Log {
 }
 
 /// Reads the guard's marks and checks that the log has everything they record.
-fn agreed(log_dir: &Path, guard_path: &Path) -> Result<Marks, LogError> {
+pub(super) fn agreed(log_dir: &Path, guard_path: &Path) -> Result<Marks, LogError> {
     let marks = guard::read(guard_path)?;
     if !rocks::exists(log_dir) {
         let marks = marks.unwrap_or_default();

@@ -1,8 +1,10 @@
 //! Recovers what is left of a damaged log after the operator has accepted the loss.
 //!
-//! This is the only place that deletes unreadable entries. A group keeps its entries up to the
-//! first missing or damaged one, and nothing after it.
+//! A group keeps its entries up to the first missing or damaged one. If a snapshot reaches further, it
+//! keeps those that follow the snapshot instead. **Invariant**: the damaged log is only read. What is
+//! left is copied to a new one, which then takes its name.
 
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 use std::sync::Arc;
 
@@ -12,51 +14,189 @@ use super::error::{LogError, storage_error};
 use super::guard::{self, GuardError, Mark, Marks};
 use super::record::Damage;
 use super::rocks::{DB, WriteBatch};
-use super::{keys, record, rocks};
+use super::tail::next;
+use super::{guard_path, keys, open, record, rocks, rocks_dir};
 use crate::GroupId;
+use crate::limits::READ_BYTES_MAX;
 use crate::raft_types::{LogId, Vote};
+use crate::runtime::FILES;
 
-/// Truncates each group after its last intact entry and returns the marks of what is left.
-pub(super) fn salvage(log_dir: &Path, guard_path: &Path) -> Result<Marks, LogError> {
-    // A missing or damaged guard is part of the accepted loss. One that cannot be read now, or only
-    // by a later build, is not lost, so it must not be replaced.
-    let marks = match guard::read(guard_path) {
-        Ok(marks) => marks.unwrap_or_default(),
-        Err(GuardError::Damaged) => Marks::new(),
-        Err(GuardError::Io(error)) => return Err(error.into()),
-        Err(error @ GuardError::Version(_)) => return Err(error.into()),
-    };
-    if !rocks::exists(log_dir) {
-        tracing::warn!(
-            "the log is missing: starting with an empty one, because --accept-loss was given. \
-             Guests' bookings in it are lost. Restore a backup instead, if you have one"
-        );
-        return Ok(Marks::new());
-    }
-    let db = rocks::open(log_dir, false).map_err(storage_error)?;
-    let found = groups(&db)?;
-    let db = Arc::new(Database::new(db));
-    let mut left = Marks::new();
-    for group in found {
-        let mark = cut(&db, group)?;
-        let acknowledged = marks.get(&group).and_then(|mark| mark.last).map(|last| last.index);
-        let kept = mark.last.map(|last| last.index);
-        tracing::warn!(
-            group = group.0,
-            ?kept,
-            ?acknowledged,
-            "the log is damaged: only the entries up to `kept` remain, because --accept-loss was \
-             given. Guests' later bookings are lost. Compare with the payment provider's records, \
-             and inform those guests"
-        );
-        left.insert(group, mark);
-    }
-    db.close();
-    Ok(left)
+/// The last entry in the newest intact snapshot of each group.
+pub(crate) type Covered = BTreeMap<GroupId, LogId>;
+
+/// What can be kept of a log. Finding it changes no file.
+pub(crate) struct Remains {
+    /// `None` if the database is missing or cannot be opened.
+    database: Option<Arc<Database>>,
+    acknowledged: Marks,
+    groups: BTreeMap<GroupId, Kept>,
 }
 
-/// All groups that have a key.
-fn groups(db: &DB) -> Result<Vec<GroupId>, LogError> {
+#[derive(Debug, Clone, Copy, Default)]
+struct Kept {
+    purged: Option<LogId>,
+    committed: Option<LogId>,
+    mark: Mark,
+    /// Whether every entry could be read.
+    is_whole: bool,
+}
+
+/// Replaces the log with what is left of it, and returns the marks of that.
+pub(super) fn salvage(dir: &Path, covered: &Covered) -> Result<Marks, LogError> {
+    let log_dir = rocks_dir(dir);
+    let new = log_dir.with_extension("new");
+    if FILES.list(&log_dir)?.is_empty() && rocks::exists(&new) {
+        // An earlier attempt was interrupted between its two renames.
+        FILES.rename_synced(&new, &log_dir)?;
+    }
+    let remains = Remains::of(dir, covered)?;
+    if remains.groups.values().all(|kept| kept.is_whole)
+        && let Ok(marks) = open::agreed(&log_dir, &guard_path(dir))
+    {
+        return Ok(marks);
+    }
+    FILES.list(&new)?.iter().try_for_each(|file| FILES.remove(file))?;
+    rocks::make_dirs(dir, &new)?;
+    remains.copy_to(&rocks::open(&new, true).map_err(storage_error)?)?;
+    let taken = FILES.list(dir)?;
+    let mut names =
+        (1..=taken.len()).map(|number| log_dir.with_extension(format!("damaged-{number}")));
+    let aside = names.find(|name| !taken.contains(name)).filter(|_| taken.contains(&log_dir));
+    if let Some(aside) = &aside {
+        FILES.rename_synced(&log_dir, aside)?;
+    }
+    FILES.rename_synced(&new, &log_dir)?;
+    for &group in remains.groups.keys() {
+        tracing::warn!(
+            outcome = remains.describe(group),
+            damaged_log = aside.as_ref().map(|aside| aside.display().to_string()),
+            "the log was damaged, and was replaced because --accept-loss was given. Guests' bookings \
+             in lost entries are gone. Compare with the payment provider's records, inform those \
+             guests, and then delete the damaged log"
+        );
+    }
+    Ok(remains.groups.iter().map(|(group, kept)| (*group, kept.mark)).collect())
+}
+
+impl Remains {
+    pub fn of(dir: &Path, covered: &Covered) -> Result<Self, LogError> {
+        // A missing or damaged guard is part of the accepted loss. One that cannot be read now, or only
+        // by a later build, is not lost, so it must not be replaced.
+        let acknowledged = match guard::read(&guard_path(dir)) {
+            Ok(marks) => marks.unwrap_or_default(),
+            Err(GuardError::Damaged) => Marks::new(),
+            Err(GuardError::Io(error)) => return Err(error.into()),
+            Err(error @ GuardError::Version(_)) => return Err(error.into()),
+        };
+        let log_dir = rocks_dir(dir);
+        let db = match rocks::exists(&log_dir) {
+            true => unless_corrupt(rocks::open_read_only(&log_dir, false))?,
+            false => None,
+        };
+        let mut found: BTreeSet<_> = acknowledged.keys().chain(covered.keys()).copied().collect();
+        found.extend(db.iter().flat_map(groups));
+        let database = db.map(|db| Arc::new(Database::new(db)));
+        let mut remains = Self { database, acknowledged, groups: BTreeMap::new() };
+        for group in found {
+            let kept = remains.keep(group, covered.get(&group).copied())?;
+            remains.groups.insert(group, kept);
+        }
+        Ok(remains)
+    }
+
+    /// What a group keeps and loses, in words.
+    pub fn describe(&self, group: GroupId) -> String {
+        let lost_from = next(self.groups.get(&group).and_then(|kept| kept.mark.last));
+        match self.acknowledged.get(&group).and_then(|mark| mark.last).map(|last| last.index) {
+            _ if lost_from == 0 => "everything is lost".to_owned(),
+            None => format!("any entries from {lost_from} on are lost"),
+            Some(last) if last < lost_from => "no acknowledged entry is lost".to_owned(),
+            Some(last) => format!("entries {lost_from} to {last} are lost"),
+        }
+    }
+
+    fn keep(&self, group: GroupId, covered: Option<LogId>) -> Result<Kept, LogError> {
+        let mut purged = self.read_id(keys::purged(group))?;
+        let (mut last, mut is_whole) = self.read_after(group, purged)?;
+        if covered > last && next(covered) > next(last) {
+            purged = covered;
+            last = self.read_after(group, covered)?.0;
+            is_whole = false;
+        }
+        // If a later entry was committed, so was the last one that is left.
+        let committed = self.read_id(keys::committed(group))?.min(last).max(purged);
+        let key = keys::vote(group);
+        let vote = whole(self.read(&key)?.map(|value| record::get_vote(&key, &value)), "vote")?;
+        let vote = vote_at_least(vote, last).filter(|_| last.is_some());
+        Ok(Kept { purged, committed, mark: Mark { last, vote }, is_whole })
+    }
+
+    /// The last of the intact entries that follow this one, and whether the log ends there.
+    fn read_after(
+        &self,
+        group: GroupId,
+        mut last: Option<LogId>,
+    ) -> Result<(Option<LogId>, bool), LogError> {
+        let Some(database) = &self.database else { return Ok((last, false)) };
+        let scanned =
+            DiskReader::new(database.clone(), group).scan(next(last)..u64::MAX, |entry| {
+                last = Some(entry.log_id);
+                Ok(())
+            });
+        match scanned {
+            Ok(()) | Err(LogDamage::Short { .. }) => Ok((last, true)),
+            Err(LogDamage::Storage(error)) if is_corruption(&error) => Ok((last, false)),
+            // Entries that cannot be read now, or only by a later build, are not lost.
+            Err(
+                damage @ (LogDamage::Storage(_)
+                | LogDamage::Closed
+                | LogDamage::Entry { damage: Damage::Version(_), .. }),
+            ) => Err(LogError::of_damage(group.0, damage)),
+            Err(_) => Ok((last, false)),
+        }
+    }
+
+    fn read(&self, key: &[u8]) -> Result<Option<Vec<u8>>, LogError> {
+        let Some(db) = self.database.as_ref().and_then(|it| it.get()) else { return Ok(None) };
+        Ok(unless_corrupt(db.get(key))?.flatten())
+    }
+
+    fn read_id(&self, key: keys::MetaKey) -> Result<Option<LogId>, LogError> {
+        whole(self.read(&key)?.map(|value| record::get_log_id(&key, &value)), "position")
+    }
+
+    fn copy_to(&self, new: &DB) -> Result<(), LogError> {
+        let write = |batch| new.write_opt(batch, &rocks::synced()).map_err(storage_error);
+        let mut batch = WriteBatch::default();
+        let mut value = Vec::new();
+        for (&group, kept) in &self.groups {
+            for index in next(kept.purged)..next(kept.mark.last) {
+                let key = keys::entry(group, index);
+                let missing = || LogError::of_damage(group.0, LogDamage::Short { index });
+                batch.put(key, self.read(&key)?.ok_or_else(missing)?);
+                if batch.size_in_bytes() >= READ_BYTES_MAX {
+                    write(std::mem::take(&mut batch))?;
+                }
+            }
+            for (key, id) in
+                [(keys::purged(group), kept.purged), (keys::committed(group), kept.committed)]
+            {
+                if let Some(id) = id {
+                    record::put_log_id(&key, &id, &mut value);
+                    batch.put(key, &value);
+                }
+            }
+            if let Some(vote) = kept.mark.vote {
+                record::put_vote(&keys::vote(group), &vote, &mut value);
+                batch.put(keys::vote(group), &value);
+            }
+        }
+        write(batch)
+    }
+}
+
+/// The groups that have a key, as far as the keys can be read.
+fn groups(db: &DB) -> Vec<GroupId> {
     let mut found = Vec::new();
     let mut rows = db.raw_iterator();
     rows.seek_to_first();
@@ -66,82 +206,20 @@ fn groups(db: &DB) -> Result<Vec<GroupId>, LogError> {
         let Some(after) = group.0.checked_add(1) else { break };
         rows.seek(after.to_be_bytes());
     }
-    rows.status().map_err(storage_error)?;
-    Ok(found)
+    found
 }
 
-fn cut(database: &Arc<Database>, group: GroupId) -> Result<Mark, LogError> {
-    let disk = DiskReader::new(database.clone(), group);
-    let Some(db) = database.get() else { return Ok(Mark::default()) };
-    let db = &*db;
-    let purged = read_id(db, &keys::purged(group))?;
-    let begin = super::tail::next(purged);
-    let mut last = purged;
-    // The scan stops at the first missing or damaged entry, where the log is truncated. Entries
-    // that cannot be read now, or only by a later build, are not lost, so they are an error.
-    let scanned = disk.scan(begin..u64::MAX, |entry| {
-        last = Some(entry.log_id);
-        Ok(())
-    });
-    if let Err(
-        damage @ (LogDamage::Storage(_)
-        | LogDamage::Closed
-        | LogDamage::Entry { damage: Damage::Version(_), .. }),
-    ) = scanned
-    {
-        return Err(LogError::of_damage(group.0, damage));
-    }
-    if last.is_none() {
-        return forget(db, group);
-    }
-    let committed = read_id(db, &keys::committed(group))?;
-    let vote = vote_at_least(read_vote(db, group)?, last);
-
-    let mut batch = WriteBatch::default();
-    let mut value = Vec::new();
-    let from = keys::entry(group, super::tail::next(last));
-    batch.delete_range(from.as_slice(), keys::entries_end(group).as_slice());
-    let key = keys::committed(group);
-    match committed.filter(|id| super::tail::next(Some(*id)) <= super::tail::next(last)) {
-        Some(_) => {}
-        // If a later entry was committed, so was the last one that is left.
-        None => match last.filter(|_| committed.is_some()) {
-            Some(last) => {
-                record::put_log_id(&key, &last, &mut value);
-                batch.put(key, &value);
-            }
-            None => batch.delete(key),
-        },
-    }
-    if let Some(vote) = vote {
-        let key = keys::vote(group);
-        record::put_vote(&key, &vote, &mut value);
-        batch.put(key, &value);
-    }
-    db.write_opt(batch, &rocks::synced()).map_err(storage_error)?;
-    Ok(Mark { last, vote })
+/// RocksDB begins each error with its kind.
+fn is_corruption(error: &str) -> bool {
+    error.starts_with("Corruption")
 }
 
-/// Deletes a group that has lost its first entry: nothing of it can be used.
-fn forget(db: &DB, group: GroupId) -> Result<Mark, LogError> {
-    let mut batch = WriteBatch::default();
-    batch.delete_range(keys::entry(group, 0).as_slice(), keys::entries_end(group).as_slice());
-    for key in [keys::vote(group), keys::committed(group), keys::purged(group)] {
-        batch.delete(key);
+fn unless_corrupt<T>(result: Result<T, rocks::Error>) -> Result<Option<T>, LogError> {
+    match result.map_err(rocks::Error::into_string) {
+        Ok(value) => Ok(Some(value)),
+        Err(error) if is_corruption(&error) => Ok(None),
+        Err(error) => Err(LogError::Storage { error }),
     }
-    db.write_opt(batch, &rocks::synced()).map_err(storage_error)?;
-    Ok(Mark::default())
-}
-
-fn read_id(db: &DB, key: &keys::MetaKey) -> Result<Option<LogId>, LogError> {
-    let value = db.get(key).map_err(storage_error)?;
-    whole(value.map(|value| record::get_log_id(key, &value)), "position")
-}
-
-fn read_vote(db: &DB, group: GroupId) -> Result<Option<Vote>, LogError> {
-    let key = keys::vote(group);
-    let value = db.get(key).map_err(storage_error)?;
-    whole(value.map(|value| record::get_vote(&key, &value)), "vote")
 }
 
 /// A damaged position or vote counts as missing, which is safe. One of a later build is an error.

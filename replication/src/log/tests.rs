@@ -24,6 +24,7 @@ fn options(dir: &Path) -> LogOptions {
     LogOptions {
         dir: dir.to_owned(),
         accept_loss: false,
+        covered: crate::log::Covered::new(),
         standalone: false,
         observer: None,
         time: crate::fixture::time(),

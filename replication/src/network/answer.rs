@@ -34,6 +34,7 @@ use crate::proposer::{Item, Queue};
 use crate::raft_types::TypeConfig;
 use crate::reads::{LeadershipError, ReadIndex};
 use crate::replica::Replica;
+use crate::runtime;
 use crate::submit::{Applied, AppliedMany, SubmitError, UnknownCause};
 
 /// Held by everything that may still pass a request of another node to Raft. A stopping node waits
@@ -154,6 +155,11 @@ impl Group {
             RemoteCall::Apply(application) => self.steward.answer(&application).await.write(),
             RemoteCall::Question { topic, body } => {
                 self.questions.answer(topic, body).await.map_err(text)?
+            }
+            RemoteCall::Chunk { segment, from } => {
+                let files = self.receiving.snapshots.clone();
+                let read = runtime::spawn_blocking(move || files.chunk_of(&segment, from)).await;
+                read.map_err(text)?.map_err(text)?.into()
             }
             RemoteCall::Members => write_members(&self.members.list()),
             RemoteCall::Change(change) => write_changed(&self.members.change(change).await),

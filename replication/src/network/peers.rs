@@ -68,6 +68,10 @@ impl Peers {
         self.is_stopping.store(true, Ordering::Relaxed);
     }
 
+    pub fn own_id(&self) -> u64 {
+        self.me.node
+    }
+
     fn unless_stopping<T>(&self, answer: Rpc<T>) -> Rpc<T> {
         if self.is_stopping.load(Ordering::Relaxed) {
             return Err(unreachable(io::Error::other("this node is stopping")));

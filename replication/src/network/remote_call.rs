@@ -11,6 +11,7 @@
 //!   versions   |                                 the versions that the node has, see `versions`
 //!   question   | topic u8 | length u32, bytes |  for the server; its bytes are the answer
 //!   apply      | see `application` |             a node with autopilot asks for its place
+//!   chunk      | from u64 | a list of one segment |  the next bytes of its file are the answer
 //! answer
 //!   clock      | wall u64, ms |
 //!   standing   | has a log u8 |
@@ -30,6 +31,8 @@ pub(crate) mod versions;
 use std::time::Duration;
 
 use bytes::{BufMut, Bytes};
+use holdfast_engine::codec::Fields;
+use holdfast_snapshot::ArchiveSegment;
 
 use self::application::Application;
 use crate::log::record::{Body, Damage};
@@ -47,6 +50,7 @@ const CHANGE: u8 = FIRST_METHOD + 5;
 const VERSIONS: u8 = FIRST_METHOD + 8;
 const QUESTION: u8 = FIRST_METHOD + 9;
 const APPLY: u8 = FIRST_METHOD + 10;
+const CHUNK: u8 = FIRST_METHOD + 11;
 
 /// A request of one node to another.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -64,6 +68,10 @@ pub(crate) enum RemoteCall {
         body: Bytes,
     },
     Apply(Application),
+    Chunk {
+        segment: ArchiveSegment,
+        from: u64,
+    },
 }
 
 /// Whether another node belongs to a cluster.
@@ -98,6 +106,11 @@ impl RemoteCall {
                 out.push(APPLY);
                 application.put(&mut out);
             }
+            Self::Chunk { segment, from } => {
+                out.push(CHUNK);
+                out.put_u64_le(*from);
+                ArchiveSegment::write_list(&[*segment], &mut out);
+            }
             Self::Change(change) => {
                 out.push(CHANGE);
                 members::put_change(change, &mut out);
@@ -129,6 +142,14 @@ impl RemoteCall {
             }
             APPLY => Self::Apply(Application::get(&mut body)?),
             CHANGE => Self::Change(members::get_change(&mut body)?),
+            CHUNK => {
+                let from = body.u64()?;
+                let mut rest = Fields(body.rest());
+                return match ArchiveSegment::read_list(&mut rest).as_deref() {
+                    Ok(&[segment]) if rest.0.is_empty() => Ok(Self::Chunk { segment, from }),
+                    _ => Err(Damage::Malformed),
+                };
+            }
             FORWARD => {
                 let mut commands = Vec::new();
                 for _ in 0..body.u32()? {

@@ -152,6 +152,7 @@ impl Sending<'_> {
                 .send(&mut call, &|bytes| is_taken((place, bytes)))
                 .await?;
         };
+        snapshots.count_transfer(last.index);
         tracing::info!(index = last.index, from, bytes = offer.bytes, "a snapshot is sent");
         #[cfg(all(test, holdfast_sim))]
         crate::sim::witness::offered(last.index, from);

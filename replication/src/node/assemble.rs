@@ -43,7 +43,7 @@ use crate::network::Alone;
 use crate::network::answer::{Answering, Group};
 use crate::network::peers::{Peers, Ways};
 use crate::network::receive::Receiving;
-use crate::options::{Autopilot, Cluster, Timers};
+use crate::options::{Autopilot, Cluster, CopyInBackup, Timers};
 use crate::peer::hello::Identity;
 use crate::peer::link::Dial;
 use crate::peer::tcp::{Accept, Tcp, listen};
@@ -67,6 +67,7 @@ pub(super) struct Parts<'a> {
     pub archive_days: u16,
     pub archive_segment_bytes: usize,
     pub log_kept: u64,
+    pub copy_in_backup: Option<CopyInBackup>,
     pub able: Able,
     pub autopilot: Option<Autopilot>,
     pub timers: Timers,
@@ -80,11 +81,7 @@ pub(super) async fn assemble(parts: Parts<'_>, recovered: Recovered) -> Result<N
     if cluster.is_some() {
         reader.divide_escrow(ESCROW_PARTS_IN_CLUSTER);
     }
-    let me = Identity {
-        cluster: cluster.map_or(0, |cluster| cluster.id),
-        node,
-        disk: cluster.map_or(ANY_DISK, |cluster| cluster.disk),
-    };
+    let me = identity(cluster, node);
     let listener = match cluster {
         Some(cluster) => Some(bind(cluster.listen).await?),
         None => None,
@@ -128,6 +125,7 @@ pub(super) async fn assemble(parts: Parts<'_>, recovered: Recovered) -> Result<N
         feed: feed.clone(),
         log_keep: Arc::clone(&log_keep),
         log_kept: parts.log_kept,
+        copy_in_backup: parts.copy_in_backup,
         segment_bytes: parts.archive_segment_bytes,
     });
 
@@ -263,6 +261,14 @@ async fn watch_space(members: Arc<Members>) {
         });
     };
     space.watch(time, ran_low).await;
+}
+
+pub(super) fn identity(cluster: Option<&Cluster>, node: u64) -> Identity {
+    Identity {
+        cluster: cluster.map_or(0, |cluster| cluster.id),
+        node,
+        disk: cluster.map_or(ANY_DISK, |cluster| cluster.disk),
+    }
 }
 
 pub(super) async fn bind(at: SocketAddr) -> Result<TcpListener, OpenError> {

@@ -5,6 +5,7 @@ use std::sync::Arc;
 use super::autopilot::Applicant;
 use super::forward::Forwarder;
 use super::members::{Members, voters_besides};
+use super::others::Others;
 use crate::limits::PROMOTE_LAG_MAX;
 use crate::member::{Change, ChangeError, MemberRole, MemberStatus};
 
@@ -60,13 +61,36 @@ impl Membership {
         }
         let (others, in_step) = voters_besides(node, &members);
         if 2 * in_step > others + 1 {
-            return Ok(());
+            return self.check_new_connections(node, members).await;
         }
         Err(format!(
             "without node {node}, only {in_step} of {} voters answer and have the log: nothing could \
              be written",
             others + 1
         ))
+    }
+
+    /// An election needs new connections, and an open one outlives the certificates that it began with.
+    async fn check_new_connections(
+        &self,
+        stopping: u64,
+        mut members: Vec<MemberStatus>,
+    ) -> Result<(), String> {
+        let replica = &self.members.replica;
+        let clocks =
+            Others::of(&replica.peers, replica.group, &replica.membership()).clocks().await;
+        let voters = voters_besides(stopping, &members).0 + 1;
+        for (node, clock) in clocks {
+            let Err(error) = clock else { continue };
+            members.retain(|member| member.node != node);
+            if 2 * voters_besides(stopping, &members).1 <= voters {
+                return Err(format!(
+                    "node {} cannot connect anew to node {node} ({error}): check the certificates of both",
+                    replica.me.node
+                ));
+            }
+        }
+        Ok(())
     }
 
     /// Call this before a stop, after the last request. With autopilot, a learner leaves the

@@ -18,7 +18,7 @@ use crate::archive::{Archive, ArchiveError};
 use crate::clock::TimeSource;
 use crate::disk::OnDiskFailure;
 use crate::feed::{Feed, FeedOptions, Source as FeedSource};
-use crate::log::{Log, LogOptions, LogStore};
+use crate::log::{Covered, Log, LogOptions, LogStore, Remains};
 use crate::observer::Observer;
 use crate::options::OnProgress;
 use crate::snapshots::{self, Begin, Snapshots};
@@ -63,8 +63,32 @@ pub(super) struct Recovered {
 type Source = Option<(PathBuf, u64)>;
 
 impl Recovery {
-    pub fn run(self) -> Result<Recovered, OpenError> {
-        let Self { dir, cluster, group, time, applied, .. } = self;
+    /// It may run again after [`OpenError::ColdFile`].
+    pub fn run(&mut self) -> Result<Recovered, OpenError> {
+        self.recover().inspect_err(|error| {
+            if self.cluster == 0
+                && error.is_loss()
+                && matches!(error, OpenError::Log(_))
+                && let Ok(remains) = Remains::of(&self.dir, &self.covered())
+            {
+                tracing::warn!(
+                    with_accept_loss = remains.describe(self.group),
+                    "the log is damaged, and guests cannot book. Compare what --accept-loss would \
+                     keep with what `holdfast admin backup list` offers"
+                );
+            }
+        })
+    }
+
+    fn covered(&self) -> Covered {
+        let last = snapshots::begin::newest_intact(&self.dir, self.cluster, self.group);
+        last.map(|last| (self.group, last)).into_iter().collect()
+    }
+
+    fn recover(&mut self) -> Result<Recovered, OpenError> {
+        let Self { cluster, group, .. } = *self;
+        let dir = self.dir.clone();
+        let time = self.time.clone();
         // Checked before the log is opened, so that the data of a later build stays unchanged.
         if let Some((path, why)) = snapshots::of_a_later_build(&dir, group, &self.able) {
             return Err(OpenError::LaterSnapshot { path: path.display().to_string(), why });
@@ -72,6 +96,7 @@ impl Recovery {
         let log = Log::open(LogOptions {
             dir: dir.clone(),
             accept_loss: self.accept_loss,
+            covered: if self.accept_loss { self.covered() } else { Covered::new() },
             standalone: self.standalone,
             observer: self.observer.clone(),
             time: time.clone(),
@@ -83,6 +108,9 @@ impl Recovery {
         let snapshots =
             Snapshots::open(&dir, cluster, group, time).map_err(OpenError::Snapshots)?;
         let snapshots = Arc::new(snapshots.with(self.able.clone()));
+        if self.accept_loss {
+            snapshots.set_aside_beyond(&store).map_err(OpenError::Snapshots)?;
+        }
         let fresh = !snapshots.install(&store).map_err(OpenError::Received)? && fresh;
         let mut begin = snapshots
             .begin(&store)
@@ -98,7 +126,8 @@ impl Recovery {
             path: begin.path.clone(),
             carried: begin.feed.take(),
         });
-        let (machine, reader) = machine(begin, applied, self.follower, self.able);
+        let (machine, reader) =
+            machine(begin, self.applied.clone(), self.follower.take(), self.able.clone());
         store.group().follow_versions_of(&reader);
         let machine = machine.with_reader(reader.clone());
         let archive = Archive::open(&dir, group, reader.clone(), self.on_disk_failure.clone())?;
@@ -110,15 +139,15 @@ impl Recovery {
             source: of_feed,
             lost_after: last.filter(|_| self.accept_loss),
             bytes_max: self.feed_bytes_max,
-            on_failure: self.on_disk_failure,
+            on_failure: self.on_disk_failure.clone(),
             readers: machine.feed_readers(),
         };
         let feed = Arc::new(Feed::open(options, reader.clone()).map_err(OpenError::Feed)?);
         let machine = machine.with_archive(archive.clone()).with_feed(feed.clone());
         let mut machine = machine.with_snapshots(snapshots.clone());
-        let mut on_progress = self.on_progress;
+        let mut on_progress = self.on_progress.take();
         replay::replay(&store, &mut machine, &mut on_progress)?;
-        let machine = machine.with_observer(self.observer);
+        let machine = machine.with_observer(self.observer.take());
         #[rustfmt::skip]
         let recovered = Recovered {
             log, store, fresh, machine, reader, archive, feed, snapshots, on_progress,

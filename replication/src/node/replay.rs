@@ -131,6 +131,7 @@ mod tests {
         let options = LogOptions {
             dir: dir.path().to_owned(),
             accept_loss: false,
+            covered: crate::log::Covered::new(),
             standalone: false,
             observer: None,
             time: crate::fixture::time(),

@@ -8,6 +8,7 @@
 
 mod policy;
 mod scan;
+mod scrub;
 
 use std::path::PathBuf;
 use std::sync::Arc;
@@ -16,11 +17,14 @@ use holdfast_snapshot::{ArchiveSegment, ArchiveSegmentError};
 use openraft::async_runtime::WatchReceiver;
 use policy::Due;
 pub use scan::{ScanError, Scanned};
+pub use scrub::DamagedFile;
+pub(super) use scrub::restore_cold_files;
 
 use crate::archive::Archive;
 use crate::backup::LogKeep;
 use crate::feed::Feed;
 use crate::limits::SNAPSHOT_LOOK_EVERY;
+use crate::options::CopyInBackup;
 use crate::replica::Replica;
 use crate::runtime;
 use crate::snapshots::{SnapshotError, SnapshotStatus, SnapshotTaken, Snapshots};
@@ -36,6 +40,7 @@ pub struct SnapshotTaker {
     pub(super) log_kept: u64,
     /// Bytes at which a segment of the archive is full.
     pub(super) segment_bytes: usize,
+    pub(super) copy_in_backup: Option<CopyInBackup>,
 }
 
 impl SnapshotTaker {

@@ -7,15 +7,18 @@ use std::io;
 use std::net::SocketAddr;
 use std::sync::Arc;
 
-use super::assemble::{Parts, assemble};
-use super::recover::Recovery;
+use super::assemble::{Parts, assemble, connections, identity};
+use super::others::Others;
+use super::recover::{Recovered, Recovery};
+use super::snapshots::restore_cold_files;
 use super::{Node, autopilot, join};
 use crate::applied::AppliedLog;
 use crate::archive::ArchiveError;
 use crate::leadership::Leadership;
-use crate::limits::{CLOCK_AHEAD_MS_MAX, LEADERSHIP_WAIT_MAX, RAFT_THREADS};
+use crate::limits::{LEADERSHIP_WAIT_MAX, RAFT_THREADS};
 use crate::log::LogError;
 use crate::member::Member;
+use crate::network::peers::Peers;
 use crate::network::remote_call::versions::Has;
 use crate::options::{Cluster, Options};
 use crate::peer::tls::TlsError;
@@ -140,12 +143,25 @@ async fn open_on(options: Options) -> Result<Node, OpenError> {
         able: options.able.clone(),
         feed_bytes_max: options.feed_bytes_max,
     };
-    let recovered = runtime::spawn_blocking(move || recovery.run()).await;
-    let mut recovered =
-        recovered.unwrap_or_else(|error| Err(OpenError::Raft(error.to_string())))?;
+    let me = identity(cluster.as_ref(), node);
+    let peers = || connections(cluster.as_ref(), me.node).map(|(dial, _)| Peers::new(me, dial));
+    let mut recovered = match recover(recovery).await? {
+        (Err(error @ OpenError::ColdFile { .. }), recovery) => {
+            let peers = peers()?;
+            if !restore_cold_files(&dir, group, &peers, options.copy_in_backup.as_ref()).await {
+                return Err(error);
+            }
+            recover(recovery).await?.0?
+        }
+        (recovered, _) => recovered?,
+    };
     let (last, wall) = (recovered.reader.log_time_ms().0, time.wall_clock_ms());
-    if last > 0 && wall.saturating_sub(last) > CLOCK_AHEAD_MS_MAX && !accept_clock {
-        return Err(OpenError::ClockAhead { days: (wall - last) / (24 * 3_600 * 1_000) });
+    let days = wall.saturating_sub(last) / (24 * 3_600 * 1_000);
+    if last > 0 && days > u64::from(options.clock_gap_days) && !accept_clock {
+        let others = Others::of(&*peers()?, group, recovered.machine.roster().membership());
+        if !others.confirm_time(wall).await {
+            return Err(OpenError::ClockAhead { days });
+        }
     }
     let fresh = recovered.fresh;
     let mut founders = None;
@@ -166,6 +182,7 @@ async fn open_on(options: Options) -> Result<Node, OpenError> {
         archive_days: options.archive_days,
         archive_segment_bytes: options.archive_segment_bytes,
         log_kept: options.log_kept,
+        copy_in_backup: options.copy_in_backup,
         able: options.able,
         autopilot,
         timers: options.timers,
@@ -194,6 +211,14 @@ async fn open_on(options: Options) -> Result<Node, OpenError> {
         }
     }
     Ok(opened)
+}
+
+/// Returns the recovery too, for another attempt.
+async fn recover(
+    mut recovery: Recovery,
+) -> Result<(Result<Recovered, OpenError>, Recovery), OpenError> {
+    let recovered = runtime::spawn_blocking(move || (recovery.run(), recovery)).await;
+    recovered.map_err(|error| OpenError::Raft(error.to_string()))
 }
 
 /// Lets a node without a log start its cluster, or find that it exists already.

@@ -2,6 +2,7 @@
 
 mod autopilot;
 mod cluster;
+mod damage;
 mod feed;
 mod follower;
 mod snapshots;

@@ -69,6 +69,11 @@ impl TlsFiles {
         Tls::read(self, node).map(drop)
     }
 
+    /// Checks that a running `node` would take them in place of its present ones.
+    pub fn check_renewal(&self, node: u64) -> Result<(), TlsError> {
+        self.ends(&self.contents()?, node, Some(UnixTime::now())).map(drop)
+    }
+
     fn contents(&self) -> Result<Contents, PemError> {
         Ok([self.authority.read()?, self.certificate.read()?, self.key.read()?])
     }

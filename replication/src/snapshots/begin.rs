@@ -5,6 +5,7 @@
 //!
 //! **Invariant**: the log continues the loaded snapshot without a gap.
 
+use std::io;
 use std::path::{Path, PathBuf};
 
 use holdfast_engine::state::LoadError as StateError;
@@ -111,6 +112,13 @@ impl Snapshots {
         }
     }
 
+    /// After a loss, snapshots that the log no longer reaches would be kept in place of new ones.
+    pub fn set_aside_beyond(&self, log: &LogStore) -> io::Result<()> {
+        let last = log.group().last().map(|last| last.index);
+        let mut beyond = self.shelf.list()?.into_iter().filter(|kept| Some(kept.index) > last);
+        beyond.try_for_each(|kept| self.shelf.set_aside(&kept))
+    }
+
     fn trusted(&self, kept: &Kept, log: &LogStore) -> Result<(Begin, u64), Passed> {
         // Read the header first: a file that does not fit need not be loaded.
         let meta = FILES.read_meta(&kept.path).map_err(unreadable)?;
@@ -175,6 +183,14 @@ pub(crate) fn newest_continued(
         let loaded = FILES.load(&kept.path).ok()?;
         Some((loaded.writer, loaded.reader, last.index))
     })
+}
+
+/// The last entry in the newest snapshot whose file is undamaged.
+pub(crate) fn newest_intact(dir: &Path, cluster: u128, group: GroupId) -> Option<LogId> {
+    let kept = Shelf::at_on(FILES, &super::directory(dir, group)).list().unwrap_or_default();
+    let mut heads = kept.iter().filter_map(|kept| Some(FILES.verify(&kept.path).ok()?.0));
+    let newest = heads.find(|meta| (meta.cluster, meta.group) == (cluster, group.0))?;
+    Some(head::place(&newest).ok()?.0)
 }
 
 /// A snapshot that only a later build can read, and why.

@@ -44,6 +44,16 @@ impl ColdFiles {
         }
     }
 
+    /// Waits for those that are being written.
+    pub(super) fn written(&self) -> Vec<ArchiveSegment> {
+        let files: Vec<_> = self.files.lock().values().cloned().collect();
+        let written = files.iter().filter_map(|file| match *file.lock() {
+            File::Written(segment) => Some(segment),
+            _ => None,
+        });
+        written.collect()
+    }
+
     fn add(&self, number: u64, file: File) {
         self.files.lock().insert(number, Arc::new(Mutex::new(file)));
     }
@@ -102,11 +112,12 @@ impl Snapshots {
     /// Fails unless the older kept snapshot lists the file. Otherwise a start could still write it
     /// from the log, and a new snapshot would have that part of the log purged.
     fn report_lost(&self, file: &ArchiveSegment) -> io::Result<()> {
+        self.hints.lock().has_failed_read = true;
         let name = file.name();
         tracing::error!(
             %name,
             "a file of old answers is missing: guests who repeat those requests get 503 here, and \
-             a start may need the file. Copy it from another node or the backup, and check the disk"
+             a start may need the file. This node looks for a copy. Check the disk"
         );
         let kept = self.shelf.list()?;
         let older = kept.get(SNAPSHOTS_KEPT - 1).and_then(|it| FILES.read_meta(&it.path).ok());
@@ -123,8 +134,9 @@ impl Snapshots {
             Some((_, rows)) => rows,
             None => {
                 let file = self.needed_cold_file(generation_of(block))?;
-                let rows = self.shelf.read_cold_block(&file, block).map_err(io::Error::other)?;
-                let rows = Arc::new(rows);
+                let rows = self.shelf.read_cold_block(&file, block);
+                self.hints.lock().has_failed_read |= rows.is_err();
+                let rows = Arc::new(rows.map_err(io::Error::other)?);
                 *self.cold.last_read.lock() = Some((block, Arc::clone(&rows)));
                 rows
             }

@@ -64,12 +64,13 @@ impl Snapshots {
     pub fn segment(&self, segment: &ArchiveSegment) -> Result<Vec<u8>, ArchiveSegmentError> {
         self.shelf.read_segment(segment).inspect_err(|error| {
             if matches!(error, ArchiveSegmentError::Damaged { .. }) {
+                self.hints.lock().has_failed_read = true;
                 if segment.generation().is_some() {
                     tracing::error!(
                         %error,
                         "a file of old answers is damaged: guests who repeat those requests get \
-                         503 here, and a start needs the file. Copy it from another node or the \
-                         backup, and check the disk"
+                         503 here, and a start needs the file. This node looks for a copy. \
+                         Check the disk"
                     );
                 } else {
                     tracing::error!(

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::fs;
 use std::ops::Range;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -13,7 +13,9 @@ use holdfast_engine::hold::Status;
 use holdfast_engine::{Command, Idempotency, Outcome, Verb, codec};
 use holdfast_replication::backup::{Home, Rebuild};
 use holdfast_replication::verify::Scope;
-use holdfast_replication::{Change, Cluster, FatalError, GroupId, Node, Options, Timers};
+use holdfast_replication::{
+    Change, Cluster, CopyInBackup, FatalError, GroupId, Node, Options, Timers,
+};
 
 use super::house::{hold, open_hotel, options, pass};
 use crate::ports::free_address;
@@ -45,9 +47,17 @@ fn assert_cold(node: &Node, answers: &[(u128, Vec<u8>)]) {
     }
 }
 
-fn cold_files(dir: &Path) -> usize {
+fn cold_files(dir: &Path) -> Vec<PathBuf> {
     let paths = fs::read_dir(dir.join("snapshots/0")).unwrap().map(|file| file.unwrap().path());
-    paths.filter(|path| path.extension().is_some_and(|it| it == "hfcold")).count()
+    paths.filter(|path| path.extension().is_some_and(|it| it == "hfcold")).collect()
+}
+
+fn damage_cold_files(dir: &Path) {
+    for path in cold_files(dir) {
+        let mut bytes = fs::read(&path).unwrap();
+        bytes[0] ^= 1;
+        fs::write(path, bytes).unwrap();
+    }
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -93,6 +103,17 @@ async fn cold_answers_reach_a_follower_and_outlive_a_restart_and_a_restore() {
     let follower = open(1).await;
     assert_cold(&follower, &answers);
 
+    // The leader has copies, for a running node and for a start.
+    damage_cold_files(dirs[1].path());
+    assert!(follower.cold_row(Name::Key(1)).is_err() && follower.snapshots().suspects_damage());
+    let found = follower.snapshots().scrub(0).await.unwrap();
+    assert!(found.len() == 2 && found.iter().all(|file| file.is_repaired), "{found:?}");
+    assert_cold(&follower, &answers);
+    follower.shutdown().await;
+    damage_cold_files(dirs[1].path());
+    let follower = open(1).await;
+    assert_cold(&follower, &answers);
+
     // The start after these finds the third generation in the log, and not in its snapshot.
     answers.extend(hold_all(&leader, 301..401).await);
     catch_up(&follower).await;
@@ -112,10 +133,10 @@ async fn cold_answers_reach_a_follower_and_outlive_a_restart_and_a_restore() {
     restored.shutdown().await;
 
     snapshot_after(2).await;
-    assert!(cold_files(dirs[0].path()) >= 3, "the older snapshot lists them");
+    assert!(cold_files(dirs[0].path()).len() >= 3, "the older snapshot lists them");
     assert!(leader.cold_row(Name::Key(1)).unwrap().is_none());
     snapshot_after(0).await;
-    assert_eq!(cold_files(dirs[0].path()), 0);
+    assert_eq!(cold_files(dirs[0].path()).len(), 0);
     leader.shutdown().await;
 }
 
@@ -160,8 +181,17 @@ async fn the_log_stays_while_a_start_can_write_a_lost_file_again() {
     let refused = Node::open(options(dir.path(), 0).0).await.map(drop).unwrap_err().to_string();
     assert!(refused.contains(".hfcold cannot be used"), "{refused}");
     assert!(refused.contains(&format!("into {}, from another node", shelf.display())), "{refused}");
-    move_the_file(elsewhere.path(), &shelf);
-    let node = open().await;
+    let backup = elsewhere.path().to_owned();
+    let copy: CopyInBackup = Arc::new(move |segment| {
+        Box::pin(std::future::ready(fs::read(backup.join(segment.name())).ok().map(Into::into)))
+    });
+    let node = Node::open(Options { copy_in_backup: Some(copy), ..options(dir.path(), 0).0 })
+        .await
+        .unwrap();
     assert_cold(&node, &answers);
+    // A damaged copy is not taken.
+    damage_cold_files(dir.path());
+    lose_the_file();
+    assert!(!node.snapshots().scrub(0).await.unwrap()[0].is_repaired);
     node.shutdown().await;
 }

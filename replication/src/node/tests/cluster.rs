@@ -71,7 +71,7 @@ impl Group {
         self.nodes.insert(id, node);
     }
 
-    fn options(&self, id: u64) -> Options {
+    pub fn options(&self, id: u64) -> Options {
         let listen: SocketAddr = self.addresses[&id].parse().expect("an address");
         // One directory, one disk.
         let disk = u128::from(id) << 64;

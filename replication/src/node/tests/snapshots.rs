@@ -20,11 +20,11 @@ fn shelf(dir: &TempDir) -> PathBuf {
     dir.path().join("snapshots/0")
 }
 
-fn kept(dir: &TempDir) -> Vec<Kept> {
+pub(super) fn kept(dir: &TempDir) -> Vec<Kept> {
     Shelf::at(&shelf(dir)).list().expect("readable")
 }
 
-fn damage(kept: &Kept) {
+pub(super) fn damage(kept: &Kept) {
     let mut bytes = fs::read(&kept.path).expect("there");
     let middle = bytes.len() / 2;
     bytes[middle] ^= 1;
@@ -39,7 +39,7 @@ async fn cut(node: &Node, index: u64) {
     }
 }
 
-async fn add_partners(node: &Node, numbers: std::ops::Range<u128>) {
+pub(super) async fn add_partners(node: &Node, numbers: std::ops::Range<u128>) {
     for number in numbers {
         let applied = node.submit(add_partner(number), None).await.expect("applied");
         assert!(applied.outcome.refusal().is_none(), "{applied:?}");
@@ -47,7 +47,7 @@ async fn add_partners(node: &Node, numbers: std::ops::Range<u128>) {
 }
 
 /// Opens a node and adds the small hotel.
-async fn open_with_rules(dir: &TempDir, log_kept: u64) -> Node {
+pub(super) async fn open_with_rules(dir: &TempDir, log_kept: u64) -> Node {
     let node = Node::open(Options { log_kept, ..options(dir) }).await.expect("opened");
     for command in small_hotel() {
         node.submit(command, None).await.expect("applied");

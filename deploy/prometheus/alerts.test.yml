@@ -352,3 +352,39 @@ tests:
       - expr: count by (instance) (ALERTS{alertname="HoldfastBackupOld", alertstate="firing"})
         eval_time: 20m
         exp_samples: [{labels: '{instance="bad"}', value: 1}]
+
+  - interval: 1m
+    input_series:
+      - {series: 'holdfast_certificate_expiry_seconds{instance="good"}', values: '9000000x90'}
+      - {series: 'holdfast_certificate_expiry_seconds{instance="bad"}', values: '900000x90'}
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="HoldfastCertificateExpiring", alertstate="firing"})
+        eval_time: 80m
+        exp_samples: [{labels: '{instance="bad"}', value: 1}]
+
+  - interval: 1m
+    input_series:
+      - {series: 'holdfast_files_damaged{instance="good"}', values: '0x90'}
+      - {series: 'holdfast_files_damaged{instance="bad"}', values: '1x90'}
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="HoldfastFileDamaged", alertstate="firing"})
+        eval_time: 80m
+        exp_samples: [{labels: '{instance="bad"}', value: 1}]
+
+  - interval: 1m
+    input_series:
+      - {series: 'holdfast_job_dead{instance="good"}', values: '0x90'}
+      - {series: 'holdfast_job_dead{instance="bad"}', values: '1x90'}
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="HoldfastJobDead", alertstate="firing"})
+        eval_time: 80m
+        exp_samples: [{labels: '{instance="bad"}', value: 1}]
+
+  - interval: 1m
+    input_series:
+      - {series: 'holdfast_output_lines_dropped_total{instance="good"}', values: '0x90'}
+      - {series: 'holdfast_output_lines_dropped_total{instance="bad"}', values: '0+1x90'}
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="HoldfastLogLinesDropped", alertstate="firing"})
+        eval_time: 80m
+        exp_samples: [{labels: '{instance="bad"}', value: 1}]

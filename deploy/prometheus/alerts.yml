@@ -159,6 +159,42 @@ groups:
           guests: Guests cannot connect once the old one expires.
           action: Correct the files that the log names.
 
+      - alert: HoldfastCertificateExpiring
+        expr: holdfast_certificate_expiry_seconds < 21 * 86400
+        for: 5m
+        labels: {severity: ticket}
+        annotations:
+          summary: "{{ $labels.instance }} has a certificate in {{ $labels.of }} that expires within three weeks."
+          guests: Once it has expired, guests or other nodes cannot connect.
+          action: Renew the certificate.
+
+      - alert: HoldfastFileDamaged
+        expr: holdfast_files_damaged > 0
+        for: 5m
+        labels: {severity: page}
+        annotations:
+          summary: "{{ $labels.instance }} cannot replace a damaged file."
+          guests: Guests who repeat old requests may get 503, and the node may not start again.
+          action: Run `holdfast admin scrub`, which names the file, and check the disk.
+
+      - alert: HoldfastJobDead
+        expr: holdfast_job_dead == 1
+        for: 5m
+        labels: {severity: page}
+        annotations:
+          summary: "{{ $labels.instance }} has lost its job {{ $labels.name }}."
+          guests: Guests may wait for payments or mails.
+          action: Restart the node, and report the panic in its log.
+
+      - alert: HoldfastLogLinesDropped
+        expr: increase(holdfast_output_lines_dropped_total[1h]) > 0
+        for: 5m
+        labels: {severity: ticket}
+        annotations:
+          summary: "{{ $labels.instance }} cannot write its log lines."
+          guests: Guests are not affected.
+          action: Check the program or the disk that takes its standard error.
+
       - alert: HoldfastUpgradeUnfinished
         expr: holdfast_version_in_force < holdfast_version_newest
         for: 1h

@@ -12,7 +12,7 @@ mod output;
 mod progress;
 mod token;
 
-use std::io::{IsTerminal, Write};
+use std::io::IsTerminal;
 use std::ops::ControlFlow;
 use std::os::unix::process::CommandExt as _;
 use std::path::PathBuf;
@@ -106,17 +106,18 @@ pub fn main() -> ExitCode {
             return ExitCode::from(if error.use_stderr() { 2 } else { 0 });
         }
     };
-    match run(cli.command) {
+    let code = match run(cli.command) {
         Ok(true) => ExitCode::SUCCESS,
         Ok(false) => ExitCode::FAILURE,
         // Not a success: the verdict may have been no.
         Err(error) if error.is::<output::Closed>() => ExitCode::FAILURE,
         Err(error) => {
-            // Ignore a closed pipe: there is nowhere left to report to.
-            let _ = writeln!(std::io::stderr(), "holdfast: {}", one_line(&error));
+            telemetry::say(&format!("holdfast: {}", one_line(&error)));
             ExitCode::FAILURE
         }
-    }
+    };
+    telemetry::drain();
+    code
 }
 
 /// `Ok(false)` when the command ran and its answer is no.
@@ -163,6 +164,7 @@ fn start_again() -> anyhow::Error {
     if let Some(name) = arguments.next() {
         command.arg0(name);
     }
+    telemetry::drain();
     let error = command.args(arguments).exec();
     anyhow::Error::new(error).context("the node cannot restart itself; start it again")
 }

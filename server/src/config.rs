@@ -33,7 +33,8 @@ use holdfast_marketplace::capacity::Capacity;
 use holdfast_marketplace::mail::settings as mail;
 use holdfast_marketplace::privacy::limits::{PURGE_WITHIN_DEFAULT, PURGE_WITHIN_MIN};
 use holdfast_replication::limits::{
-    DISK_RESERVE_BYTES_DEFAULT, FEED_BYTES_DEFAULT, FEED_BYTES_MIN, LOG_KEPT_ENTRIES_DEFAULT,
+    CLOCK_GAP_DAYS_DEFAULT, DISK_RESERVE_BYTES_DEFAULT, FEED_BYTES_DEFAULT, FEED_BYTES_MIN,
+    LOG_KEPT_ENTRIES_DEFAULT,
 };
 pub use holdfast_telemetry::settings as telemetry;
 pub use layers::{Layers, Setting, Source};
@@ -99,6 +100,8 @@ pub struct Config {
     pub accept_loss: bool,
     /// Start although the machine's clock is far ahead of the log.
     pub accept_clock: bool,
+    /// Days by which it may be ahead without that. Default 90.
+    pub clock_gap_days: u16,
     /// MiB that must stay free on the disk; with less, the node refuses writes. Default 512.
     pub disk_reserve_mib: u64,
     /// MiB of memory that the node reserves at startup and keeps. Default 0.
@@ -165,6 +168,7 @@ struct File {
     http: transport::Http,
     ops: transport::Ops,
     horizon_nights: Option<u16>,
+    clock_gap_days: Option<u16>,
     disk_reserve_mib: Option<u64>,
     memory_reserve_mib: Option<u64>,
     quota: FileQuota,
@@ -361,6 +365,7 @@ impl Config {
             ready_after_load: false,
             accept_loss: false,
             accept_clock: false,
+            clock_gap_days: file.clock_gap_days.unwrap_or(CLOCK_GAP_DAYS_DEFAULT),
             settles_payments: true,
         })
     }

@@ -191,6 +191,7 @@ async fn start_parts(mut config: Config, on_progress: Option<OnProgress>) -> Res
         autopilot,
         on_progress,
         observer: Some(observer),
+        copy_in_backup: backup.clone().map(holdfast_backup::scrub::copies_in),
         follower: Some(workers.follower()),
         ..options(&config, &data_dir)
     };
@@ -309,6 +310,7 @@ fn options(config: &Config, data_dir: &DataDir) -> Options {
         holds_versions: config.cluster.as_ref().is_some_and(|cluster| cluster.hold_versions),
         accept_loss: config.accept_loss,
         accept_clock: config.accept_clock,
+        clock_gap_days: config.clock_gap_days,
         archive_days: config.archive_after_days,
         log_kept: config.log_kept,
         feed_bytes_max: Some(config.feed_max_mib.saturating_mul(MIB)),
@@ -396,6 +398,7 @@ impl Server {
                 fatal => Some(fatal.to_string()),
             },
             Ok(why) = failed.wait_for(Option::is_some) => why.clone(),
+            job = self.runner.vital_job_panicked() => Some(format!("the job `{job}` has panicked")),
         };
         match fatal {
             None => {

@@ -1,6 +1,7 @@
 //! The command line as users see it: output, streams and exit codes.
 
 mod config;
+mod damage;
 mod examples;
 mod operating;
 mod production;

@@ -4,6 +4,7 @@
 //! with snapshots. A list in another folder says which there were, so that their loss shows.
 
 use std::path::PathBuf;
+use std::time::Duration;
 
 use anyhow::ensure;
 use holdfast_blobs::{Listed, Store, StoreError};
@@ -12,6 +13,8 @@ use holdfast_marketplace_core::audit::{Audit, Segment, Span};
 use holdfast_marketplace_core::clock;
 use tokio::task::block_in_place;
 
+use crate::limits::BACKUP_AUDIT_PAUSE_MAX;
+use crate::retention::count_expired;
 use crate::sealed;
 
 const FOLDER: &str = "audit";
@@ -144,14 +147,20 @@ pub(crate) async fn verify(place: &Store) -> Result<Vec<String>, StoreError> {
 /// Removes expired segments; returns how many.
 pub(crate) async fn sweep(place: &Store, now_ms: u64) -> Result<u64, StoreError> {
     let listed = place.list(FOLDER, None).await?;
-    let expired = expired(&listed, now_ms);
+    let written_ms = Vec::from_iter(listed.iter().map(|it| it.written_ms));
+    let expired = count_expired(
+        &written_ms,
+        now_ms,
+        Duration::from_millis(AUDIT_KEPT_MS),
+        BACKUP_AUDIT_PAUSE_MAX,
+    );
     for listed in listed.iter().take(expired) {
         place.remove(&listed.name).await?;
     }
     Ok(expired as u64)
 }
 
-/// How many of the first segments have expired.
+/// How many of the first segments may have been removed.
 fn expired(listed: &[Listed], now_ms: u64) -> usize {
     // Those before an expired one have older changes, whenever they were written.
     let last = listed.iter().rposition(|it| now_ms.saturating_sub(it.written_ms) > AUDIT_KEPT_MS);

@@ -132,7 +132,12 @@ impl Keeper {
         let done = self.archiver.round().await?;
         self.begin_snapshot().await?;
         if self.swept.is_none_or(|swept| swept.elapsed() >= BACKUP_SWEEP_EVERY) {
-            let gone = retention::sweep(self.archiver.source(), self.settings.keep).await?;
+            let gone = retention::sweep(
+                self.archiver.source(),
+                self.settings.keep,
+                self.settings.snapshot_every,
+            )
+            .await?;
             self.swept = Some(clock::instant());
             tracing::debug!(gone, "removed expired objects from the backup");
         }
@@ -147,7 +152,8 @@ impl Keeper {
         let source = self.archiver.source().clone();
         let newest = source.newest_snapshot().await?;
         self.status.change(|report| report.snapshot_ms = newest.as_ref().map(|it| it.written_ms));
-        let age = newest.map(|newest| clock::wall_clock_ms().saturating_sub(newest.written_ms));
+        // One from a clock that was ahead must not put off all later ones.
+        let age = newest.map(|newest| clock::wall_clock_ms().abs_diff(newest.written_ms));
         if age.is_none_or(|age| u128::from(age) >= self.settings.snapshot_every.as_millis()) {
             self.snapshot = Some(tokio::spawn(async move { source.snapshot().await }));
         }

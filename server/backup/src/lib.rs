@@ -15,6 +15,7 @@ pub mod keeper;
 pub mod limits;
 pub mod plan;
 pub mod retention;
+pub mod scrub;
 mod sealed;
 pub mod settings;
 pub mod snapshot;

@@ -22,3 +22,24 @@ pub const BACKUP_BUNDLES_PER_STEP: usize = 256;
 
 /// How often a node that does not back up photos and imported files checks whether it should.
 pub const BACKUP_FILES_LOOK_EVERY: Duration = Duration::from_secs(1);
+
+/// Snapshots that stay in a backup, however old they seem.
+pub const BACKUP_SNAPSHOTS_MIN: usize = 3;
+
+/// The most that a pause between two segments of the audit trail adds to the age of earlier ones.
+pub const BACKUP_AUDIT_PAUSE_MAX: Duration = Duration::from_secs(7 * 24 * 60 * 60);
+
+/// Time from a start to the first scrub.
+pub const SCRUB_FIRST_AFTER: Duration = Duration::from_secs(30 * 60);
+
+/// Pause after a scrub that has left no damage.
+pub const SCRUB_EVERY: Duration = Duration::from_secs(12 * 60 * 60);
+
+/// The shortest pause between two scrubs.
+pub const SCRUB_AGAIN_AFTER: Duration = Duration::from_secs(60);
+
+/// How often a node looks for hints at damage.
+pub const SCRUB_LOOK_EVERY: Duration = Duration::from_secs(1);
+
+/// A scrub in the background rests this many times as long as it has read.
+pub const SCRUB_REST: u32 = 40;

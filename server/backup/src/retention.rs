@@ -1,6 +1,6 @@
 //! Removes expired objects from a backup.
 //!
-//! **Invariant**: the newest snapshot and the whole log after the oldest kept snapshot stay.
+//! **Invariant**: the newest few snapshots and the whole log after the oldest kept snapshot stay.
 //! Objects are removed oldest first, so an interrupted removal leaves no gap.
 
 use std::collections::HashSet;
@@ -12,11 +12,33 @@ use holdfast_snapshot::backup::{
 };
 
 use super::archiver::{Error, Source};
-use crate::limits::BACKUP_STRAY_AFTER;
+use crate::limits::{BACKUP_SNAPSHOTS_MIN, BACKUP_STRAY_AFTER};
+
+/// How many of the first objects are older than `keep`. A pause between two of them counts as at most
+/// `pause_max`, so only time in which the backup was written ages it, and a jump of the clock does not.
+pub(crate) fn count_expired(
+    written_ms: &[u64],
+    now_ms: u64,
+    keep: Duration,
+    pause_max: Duration,
+) -> usize {
+    let mut age = Duration::ZERO;
+    let mut later_ms = now_ms;
+    let last = written_ms.iter().rposition(|&at_ms| {
+        age += Duration::from_millis(later_ms.saturating_sub(at_ms)).min(pause_max);
+        later_ms = at_ms;
+        age > keep && Duration::from_millis(now_ms.saturating_sub(at_ms)) > keep
+    });
+    last.map_or(0, |last| last + 1)
+}
 
 /// Removes snapshots older than `keep`, and the log and the cold records before the oldest
 /// remaining one. Returns how many objects it removed.
-pub async fn sweep(source: &Source, keep: Duration) -> Result<u64, Error> {
+pub async fn sweep(
+    source: &Source,
+    keep: Duration,
+    snapshot_every: Duration,
+) -> Result<u64, Error> {
     let place = &source.place;
     let now = clock::wall_clock_ms();
     let old = |written_ms: u64, age: Duration| {
@@ -31,8 +53,9 @@ pub async fn sweep(source: &Source, keep: Duration) -> Result<u64, Error> {
             manifests.push((listed.name, manifest));
         }
     }
-    let newest = manifests.len().saturating_sub(1);
-    let aged = manifests.iter().take(newest).take_while(|(_, it)| old(it.written_ms, keep)).count();
+    let written_ms = Vec::from_iter(manifests.iter().map(|(_, it)| it.written_ms));
+    let aged = count_expired(&written_ms, now, keep, snapshot_every.saturating_mul(2))
+        .min(manifests.len().saturating_sub(BACKUP_SNAPSHOTS_MIN));
     let kept = manifests.split_off(aged);
     let mut gone = crate::audit::sweep(place, now).await?;
     for (name, manifest) in manifests {
@@ -43,7 +66,9 @@ pub async fn sweep(source: &Source, keep: Duration) -> Result<u64, Error> {
     // Uploads without a manifest: abandoned, or lost to another node's.
     let named: HashSet<&str> = kept.iter().map(|(_, manifest)| manifest.name.as_str()).collect();
     for listed in place.list(SNAPSHOTS, None).await? {
-        let is_stray = !named.contains(listed.name.as_str());
+        // A later one may be about to get its manifest, whatever this clock says.
+        let is_overtaken = index_of(&listed.name) < kept.last().map(|(_, newest)| newest.index);
+        let is_stray = is_overtaken && !named.contains(listed.name.as_str());
         if is_stray && old(listed.written_ms, BACKUP_STRAY_AFTER) {
             place.remove(&listed.name).await?;
             gone += 1;
@@ -67,4 +92,24 @@ pub async fn sweep(source: &Source, keep: Duration) -> Result<u64, Error> {
         gone += 1;
     }
     Ok(gone)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_jump_of_the_clock_ages_a_backup_by_one_pause() {
+        let expired = |written: &[u64], now| {
+            count_expired(written, now, Duration::from_millis(30), Duration::from_millis(2))
+        };
+        let mut daily = Vec::from_iter(1..=40);
+        assert_eq!(expired(&daily, 40), 9);
+        assert_eq!(expired(&daily, 405), 11);
+        daily.push(405);
+        assert_eq!(expired(&daily, 405), 11);
+        // The clock is corrected.
+        assert_eq!(expired(&daily, 40), 9);
+        assert_eq!(expired(&daily, 0), 0);
+    }
 }

@@ -4,6 +4,8 @@
 //! **Invariant:** invalid files never replace a working certificate: the old one stays in use, and
 //! an alarm reports it.
 
+pub mod expiry;
+
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -49,6 +51,8 @@ pub struct Tls {
     shown: ArcSwap<ServerConfig>,
     /// Hashes of the files in use, and of the last invalid ones.
     known: Mutex<(Hash, Option<Hash>)>,
+    /// When the certificate in use expires, since the Unix epoch.
+    expires: Mutex<Option<Duration>>,
 }
 
 /// The result of checking the files.
@@ -64,7 +68,8 @@ impl Tls {
         let bytes = Bytes::read(&files)?;
         let shown = ArcSwap::from(bytes.config(&files)?);
         let known = Mutex::new((bytes.hash(), None));
-        Ok(Arc::new(Self { files, shown, known }))
+        let expires = Mutex::new(expiry::of_chain(&files.certificate));
+        Ok(Arc::new(Self { files, shown, known, expires }))
     }
 
     /// An acceptor with the current certificate.
@@ -77,6 +82,9 @@ impl Tls {
         let mut tick = tokio::time::interval(every);
         loop {
             tick.tick().await;
+            for tls in &all {
+                expiry::show(tls.files.section, *tls.expires.lock());
+            }
             let all = all.clone();
             let look = move || all.iter().map(|tls| tls.look()).collect::<Vec<_>>();
             // Reading files blocks.
@@ -102,6 +110,7 @@ impl Tls {
         match config {
             Ok(config) => {
                 self.shown.store(config);
+                *self.expires.lock() = expiry::of_chain(&self.files.certificate);
                 *known = (hash, None);
                 tracing::info!(certificate = %self.files.certificate, "loaded a new certificate");
                 Look::Changed

@@ -12,6 +12,7 @@ mod members;
 mod mirror;
 mod node;
 mod safe_to_stop;
+mod scrub;
 mod snapshot;
 mod status;
 mod target;
@@ -41,6 +42,8 @@ enum Call {
     Verify(verify::Args),
     /// Write a snapshot now, or check a snapshot file
     Snapshot(snapshot::Args),
+    /// Check the snapshots and the files that they list, and replace damaged ones
+    Scrub,
     /// Show the digest of each part of the node's state, at one index
     Digest,
     /// Show why requests were refused, and the history of a hold, a booking or a night's rooms
@@ -95,6 +98,7 @@ async fn answer(Args { target, json, call }: Args) -> anyhow::Result<bool> {
     match call {
         Call::Verify(args) => return verify::verify(&target, args, json).await,
         Call::Snapshot(args) => snapshot::run(&target, args, json).await?,
+        Call::Scrub => return scrub::run(&target, json).await,
         Call::Backup(args) => return backup::run(&target, args, json).await,
         Call::Restore(args) => backup::restore(target.data_dir, args, json).await?,
         Call::Inspect(args) => return inspect::run(&target.client()?, args, json).await,

@@ -79,6 +79,8 @@ pub async fn run(args: Args) -> anyhow::Result<()> {
     }
     // A few clients load the data as fast as the node answers.
     config.limits = Shares::LOAD;
+    // A demo may lie idle for any time.
+    config.accept_clock = true;
     // The demo's output is for people, so log only warnings and errors by default.
     let filter = if config.log_filter == LOG_FILTER_DEFAULT {
         "warn,openraft=error"

@@ -4,9 +4,10 @@ use std::sync::Arc;
 
 use holdfast_api::ops::OpsState;
 use holdfast_backup::keeper::Keeper;
+use holdfast_backup::scrub::keep_scrubbing;
 use holdfast_blobs::Store;
 use holdfast_http::state::AppState;
-use holdfast_http::tls::Tls;
+use holdfast_http::tls::{Tls, expiry};
 use holdfast_marketplace::jobs::{Job, Runner};
 use holdfast_marketplace::payments::lapsed::Lapsed;
 use holdfast_marketplace::payments::worker::Worker;
@@ -64,6 +65,10 @@ impl Jobs {
             let reload = Tls::watch(self.certificates, TLS_LOOK_EVERY);
             runner.spawn(Job::on_every_node("certificates", reload));
         }
+        if let Some(files) = config.cluster.as_ref().and_then(|cluster| cluster.tls.clone()) {
+            let watch = expiry::watch_cluster(files, state.node().status().node, TLS_LOOK_EVERY);
+            runner.spawn(Job::on_every_node("cluster_certificates", watch));
+        }
         if let Some(outside) = state.outside_issuer.as_ref().cloned() {
             let refresh = async move { outside.issuer().run().await };
             runner.spawn(Job::on_every_node("issuer_keys", refresh));
@@ -81,6 +86,7 @@ impl Jobs {
             state.webhooks.clone().job(self.webhook_connections),
             state.mailer.clone().job(),
             app.hotel_names_job(),
+            Job::on_every_node("scrub", keep_scrubbing(state.node().clone())),
             self.workers.credit_notes.job(app.clone()),
             Job::on_every_node("erased_mails", state.privacy.clone().keep_up()),
         ];

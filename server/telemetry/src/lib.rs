@@ -8,6 +8,7 @@ pub mod ids;
 pub mod limits;
 pub mod log;
 pub mod metric_definitions;
+pub mod output;
 pub mod recorder;
 pub mod refusals;
 pub mod settings;

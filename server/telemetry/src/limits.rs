@@ -40,3 +40,9 @@ pub const INSPECT_ITEMS_MAX: usize = 1_000;
 
 /// How often the samples of histograms are sorted into their buckets. Until then each takes memory.
 pub const METRICS_UPKEEP_EVERY: Duration = Duration::from_secs(1);
+
+/// Log lines that wait to be written.
+pub const OUTPUT_LINES_QUEUED_MAX: usize = 8_192;
+
+/// How long an ending process waits for them.
+pub const OUTPUT_FLUSH_WAIT_MAX: Duration = Duration::from_secs(2);

@@ -119,24 +119,24 @@ async fn a_backup_that_is_written_once_has_one_snapshot_and_all_of_the_log() {
 async fn retention_keeps_every_segment_that_a_kept_snapshot_needs() {
     let mut making = Making::begin().await;
     let mut archiver = making.archiver();
-    for _ in 0..4 {
+    for _ in 0..6 {
         archiver.round().await.unwrap();
         archiver.source().snapshot().await.unwrap();
         making.write(3).await;
     }
     let (index, digest) = making.all_written(&mut archiver).await;
-    assert_eq!(sweep(archiver.source(), Duration::from_secs(3_600)).await.unwrap(), 0);
-    // With a retention of zero, every snapshot but the newest has expired once the clock has moved
-    // on.
+    let hour = Duration::from_secs(3_600);
+    assert_eq!(sweep(archiver.source(), hour, hour).await.unwrap(), 0);
+    // With a retention of zero, every snapshot has expired once the clock has moved on, but three stay.
     while holdfast_server::clock::wall_clock_ms()
         <= archiver.source().newest_snapshot().await.unwrap().unwrap().written_ms
     {
         tokio::task::yield_now().await;
     }
-    let gone = sweep(archiver.source(), Duration::ZERO).await.unwrap();
+    let gone = sweep(archiver.source(), Duration::ZERO, hour).await.unwrap();
     assert!(gone >= 6, "{gone}");
     let survey = Survey::read(&making.place()).await.unwrap();
-    assert_eq!((survey.snapshots.len(), survey.wrong.len()), (1, 0), "{:?}", survey.wrong);
+    assert_eq!((survey.snapshots.len(), survey.wrong.len()), (3, 0), "{:?}", survey.wrong);
     let (made, restored) = making.restored(At::Latest).await.unwrap();
     assert_eq!((made.index, restored), (index, digest));
     making.write(2).await;

@@ -168,6 +168,8 @@ fn tls_works_with_both_protocols_and_accepts_only_a_valid_new_certificate() {
     let mut silent = wire::open(node.http, PATIENCE);
     assert!(wire::is_closed(&mut silent));
 
+    let left = || node.metric("holdfast_certificate_expiry_seconds{of=\"http.tls\"}");
+    wait_until("the expiry is shown", || left() > Some(86_400.0));
     let second = renew(dir.path());
     wait_until("the new certificate is shown", || shake(&node, &second, &["http/1.1"]) == http1);
     assert_eq!(shake(&node, &first, &["http/1.1"]), None);

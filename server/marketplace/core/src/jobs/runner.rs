@@ -2,8 +2,10 @@
 //!
 //! **Invariant:** no job runs after [`Runner::stop`] has returned, so the log can close.
 
+use std::panic::AssertUnwindSafe;
 use std::sync::Arc;
 
+use futures_util::FutureExt;
 use holdfast_replication::Node;
 use tokio::runtime::Handle;
 use tokio::sync::watch;
@@ -19,7 +21,9 @@ type Leads = Arc<dyn Fn() -> bool + Send + Sync>;
 pub struct Runner {
     leads: Leads,
     stop: watch::Sender<bool>,
-    tasks: Vec<(&'static str, JoinHandle<()>)>,
+    /// Each says whether it has ended without a panic.
+    tasks: Vec<JoinHandle<bool>>,
+    panicked: watch::Sender<Option<&'static str>>,
 }
 
 impl Runner {
@@ -28,7 +32,12 @@ impl Runner {
     }
 
     fn with_leadership(leads: Leads) -> Self {
-        Self { leads, stop: watch::Sender::new(false), tasks: Vec::new() }
+        Self {
+            leads,
+            stop: watch::Sender::new(false),
+            tasks: Vec::new(),
+            panicked: watch::Sender::new(None),
+        }
     }
 
     /// Starts a job on the current runtime.
@@ -37,8 +46,32 @@ impl Runner {
     }
 
     pub fn spawn_on(&mut self, runtime: &Handle, job: Job) {
-        let task = runtime.spawn(run(job.work, self.leads.clone(), self.stopping()));
-        self.tasks.push((job.name, task));
+        let Job { name, work } = job;
+        let vital = matches!(work, Work::Graceful(_)).then(|| self.panicked.clone());
+        let work = AssertUnwindSafe(run(work, self.leads.clone(), self.stopping()));
+        self.tasks.push(runtime.spawn(async move {
+            let is_clean = work.catch_unwind().await.is_ok();
+            if !is_clean {
+                tracing::error!(
+                    job = name,
+                    "a background job has panicked, which is a bug: guests wait for its work until \
+                     this node starts again. Restart the node, and report it"
+                );
+                metrics::gauge!("holdfast_job_dead", "name" => name).set(1.0);
+                if let Some(panicked) = vital {
+                    panicked.send_replace(Some(name));
+                }
+            }
+            is_clean
+        }));
+    }
+
+    /// Waits until a [graceful](Job::graceful) job has panicked, and returns its name. The node must then end.
+    /// It outlives other jobs, because one bad record would otherwise stop each leader in turn.
+    pub async fn vital_job_panicked(&self) -> &'static str {
+        let mut panicked = self.panicked.subscribe();
+        let name = panicked.wait_for(Option::is_some).await;
+        name.ok().and_then(|name| *name).unwrap_or_default()
     }
 
     /// Turns true when the jobs are to stop.
@@ -55,15 +88,8 @@ impl Runner {
     pub async fn stop(&mut self) -> bool {
         self.request_stop();
         let mut is_clean = true;
-        for (job, task) in self.tasks.drain(..) {
-            if let Err(error) = task.await {
-                is_clean = false;
-                tracing::error!(
-                    %error, job,
-                    "a background job stopped with an error, which is a bug: guests' requests may have \
-                     been cut off. Report it"
-                );
-            }
+        for task in self.tasks.drain(..) {
+            is_clean &= task.await.unwrap_or(false);
         }
         is_clean
     }
@@ -185,9 +211,13 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn stopping_reports_a_job_that_has_panicked() {
+    async fn only_a_vital_job_that_has_panicked_ends_the_node() {
         let mut runner = Runner::with_leadership(Arc::new(|| false));
+        runner.spawn(Job::on_every_node("minor", async { panic!("a bug") }));
+        assert!(!runner.tasks.pop().unwrap().await.unwrap());
+        assert_eq!(runner.vital_job_panicked().now_or_never(), None);
         runner.spawn(Job::graceful("broken", async { panic!("a bug") }));
+        assert_eq!(runner.vital_job_panicked().await, "broken");
         assert!(!runner.stop().await);
     }
 }

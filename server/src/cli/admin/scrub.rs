@@ -1,0 +1,29 @@
+//! `holdfast admin scrub`: makes the running node check and repair its files now.
+
+use holdfast_backup::scrub::Scrubbed;
+use holdfast_client::Request;
+
+use super::node;
+use super::target::Target;
+use crate::cli::output;
+use crate::cli::progress::Progress;
+
+/// `false` if damage is left.
+pub async fn run(target: &Target, json: bool) -> anyhow::Result<bool> {
+    let progress = Progress::start("checking the files", None);
+    let scrubbed: Scrubbed =
+        node::ask_patiently(target, Request::post("/v1/ops/scrub"), drop).await?;
+    drop(progress);
+    output::show(&scrubbed, json, |Scrubbed { ok, repaired, wrong }| {
+        let mut lines = Vec::from_iter(repaired.iter().map(|name| format!("replaced {name}")));
+        lines.extend(
+            wrong
+                .iter()
+                .map(|name| format!("{name} is damaged or missing, and cannot be replaced")),
+        );
+        lines
+            .extend(ok.then(|| "the snapshots and the files that they list are intact".to_owned()));
+        lines.join("\n")
+    })?;
+    Ok(scrubbed.ok)
+}

@@ -2,6 +2,7 @@
 
 mod autopilot;
 mod cluster;
+#[cfg(not(holdfast_sim))]
 mod damage;
 mod feed;
 mod follower;

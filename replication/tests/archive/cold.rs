@@ -107,7 +107,8 @@ async fn cold_answers_reach_a_follower_and_outlive_a_restart_and_a_restore() {
     damage_cold_files(dirs[1].path());
     assert!(follower.cold_row(Name::Key(1)).is_err() && follower.snapshots().suspects_damage());
     let found = follower.snapshots().scrub(0).await.unwrap();
-    assert!(found.len() == 2 && found.iter().all(|file| file.is_repaired), "{found:?}");
+    assert_eq!(found.len(), cold_files(dirs[1].path()).len());
+    assert!(found.iter().all(|file| file.is_repaired), "{found:?}");
     assert_cold(&follower, &answers);
     follower.shutdown().await;
     damage_cold_files(dirs[1].path());

@@ -70,9 +70,9 @@ pub(super) fn salvage(dir: &Path, covered: &Covered) -> Result<Marks, LogError> 
         tracing::warn!(
             outcome = remains.describe(group),
             damaged_log = aside.as_ref().map(|aside| aside.display().to_string()),
-            "the log was damaged, and was replaced because --accept-loss was given. Guests' bookings \
-             in lost entries are gone. Compare with the payment provider's records, inform those \
-             guests, and then delete the damaged log"
+            "the log was damaged, and was replaced because --accept-loss was given. If entries are \
+             lost, so are guests' bookings in them: compare with the payment provider's records, inform \
+             those guests, and give backup.to a new place. Then delete the damaged log"
         );
     }
     Ok(remains.groups.iter().map(|(group, kept)| (*group, kept.mark)).collect())

@@ -10,6 +10,7 @@ use std::sync::Arc;
 
 use futures_util::future::BoxFuture;
 use parking_lot::Mutex;
+use tokio_rustls::rustls::client::Resumption;
 use tokio_rustls::rustls::crypto::ring;
 use tokio_rustls::rustls::pki_types::{CertificateDer, ServerName, UnixTime};
 use tokio_rustls::rustls::server::WebPkiClientVerifier;
@@ -112,18 +113,21 @@ impl TlsFiles {
             verified.map_err(|error| self.certificate.unusable(error))?;
         }
         let fit = |error: tokio_rustls::rustls::Error| TlsError::Config(error.to_string());
-        let server = ServerConfig::builder_with_provider(provider.clone())
+        let mut server = ServerConfig::builder_with_provider(provider.clone())
             .with_protocol_versions(&[&TLS13])
             .map_err(fit)?
             .with_client_cert_verifier(verifier)
             .with_single_cert(chain.clone(), key.clone_key())
             .map_err(fit)?;
-        let client = ClientConfig::builder_with_provider(provider)
+        let mut client = ClientConfig::builder_with_provider(provider)
             .with_protocol_versions(&[&TLS13])
             .map_err(fit)?
             .with_root_certificates(roots)
             .with_client_auth_cert(chain, key)
             .map_err(fit)?;
+        // A resumed session shows no certificate, so it would hide that one has expired.
+        server.send_tls13_tickets = 0;
+        client.resumption = Resumption::disabled();
         Ok(Ends { connector: Arc::new(client).into(), acceptor: Arc::new(server).into() })
     }
 }
@@ -284,6 +288,24 @@ mod tests {
             io.read_exact(&mut [0; 2]).await.map(drop)
         };
         tokio::join!(dialled, answered)
+    }
+
+    #[tokio::test]
+    async fn every_connection_checks_the_certificates() {
+        let Ends { connector, acceptor } = Authority::new().node(2).ends().await.unwrap();
+        for _ in 0..2 {
+            let (near, far) = tokio::io::duplex(65_536);
+            let name = ServerName::try_from(node_name(2)).unwrap();
+            let (mut client, mut server) =
+                tokio::try_join!(connector.connect(name, near), acceptor.accept(far)).unwrap();
+            // A ticket for the next connection would arrive with the first data.
+            server.write_all(b"hi").await.unwrap();
+            client.read_exact(&mut [0; 2]).await.unwrap();
+            assert_eq!(
+                client.get_ref().1.handshake_kind(),
+                Some(tokio_rustls::rustls::HandshakeKind::Full)
+            );
+        }
     }
 
     #[tokio::test]

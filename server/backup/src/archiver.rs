@@ -142,6 +142,11 @@ impl Archiver {
         if (head.cluster, head.group) != (self.source.cluster, log.group().0) {
             return Err(Error::OtherCluster { theirs: head.cluster, ours: self.source.cluster });
         }
+        let node = &self.source.node;
+        // Only a member of a cluster can lag behind its backup. Any other node has lost those entries.
+        if !node.in_cluster() && node.status().last_log < Some(head.last) {
+            return Err(Error::OtherHistory { index: head.last });
+        }
         let last = segment.last().map(|value| StoredEntry::read(log.group(), head.last, value));
         if let Some(Ok(last)) = last {
             let log = log.clone();

@@ -69,10 +69,13 @@ async fn another_clusters_place_and_another_history_are_refused() {
     making.archiver().round().await.unwrap();
     let mut other = Making::begin().await;
     other.time.advance(Duration::from_secs(9));
-    other.write(30).await;
-    let source = Source { node: other.node.clone(), ..making.source() };
-    let refused = Archiver::steady(source).round().await.unwrap_err();
-    assert!(matches!(refused, Error::OtherHistory { .. }), "{refused}");
+    let mut archiver = Archiver::steady(Source { node: other.node.clone(), ..making.source() });
+    // Its log is first shorter than the backup, as after an accepted loss, and then longer.
+    for entries in [0, 30] {
+        other.write(entries).await;
+        let refused = archiver.round().await.unwrap_err();
+        assert!(matches!(refused, Error::OtherHistory { .. }), "{refused}");
+    }
     making.node.shutdown().await;
     other.node.shutdown().await;
 }

@@ -27,6 +27,7 @@ use jiff::civil::Date;
 
 use self::accounts::Accounts;
 use crate::config::{Config, Flags, LOG_FILTER_DEFAULT};
+use crate::limits::SETTLE_LOOK_EVERY;
 use crate::serve::{Server, StopSignal};
 use crate::telemetry;
 
@@ -135,6 +136,11 @@ async fn load_missing(
     plan: Plan,
 ) -> anyhow::Result<Arc<Demo>> {
     let horizon = state.reader().settings().map_or(NIGHTS_DEFAULT, |made| made.horizon_nights);
+    // After an idle time, the nights on sale need some ticks to catch up.
+    let needed = state.now_ms().night().plus(horizon.saturating_sub(HORIZON_SPARE));
+    while state.reader().window().is_some_and(|(_, end)| end < needed) {
+        tokio::time::sleep(SETTLE_LOOK_EVERY).await;
+    }
     let settings = Settings {
         seed: plan.seed,
         hotels: usize::try_from(plan.hotels)?,

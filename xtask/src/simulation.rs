@@ -22,10 +22,10 @@ const BUGS: [(&str, &str, u64); 8] = [
     ("refuse_from_a_stale_leader", "refusals true", 73),
     ("follow_the_wall", "clock steady", 8),
     ("cut_before_the_snapshot_is_durable", "cut stands", 1),
-    ("feed_forgets_the_open_block", "feed complete", 24),
+    ("feed_forgets_the_open_block", "feed complete", 56),
     ("apply_without_validation", "never oversold", 1),
     ("found_without_every_seed", "one cluster", 7),
-    ("reuse_the_id_of_a_slot", "one disk", 1),
+    ("reuse_the_id_of_a_slot", "one disk", 2),
 ];
 
 pub struct Simulator(PathBuf);

@@ -1,4 +1,4 @@
-//! The bookings in memory, [packed](crate::booking::packed), by id and by their lookups.
+//! The bookings in memory, [packed], by id and by their lookups.
 //!
 //! A reader gets a copy. **Invariant**: no result depends on which bookings share a shape, or on the
 //! place of a record.

@@ -9,7 +9,7 @@ use std::ops::Bound;
 
 use super::growth;
 
-/// Items of a leaf. One less than a round number, as [`growth`] leaves it.
+/// Items of a leaf. One less than a round number, as [`growth()`] leaves it.
 const LEAF_MAX: usize = 127;
 
 #[derive(Debug)]

@@ -106,7 +106,7 @@ async fn nothing_is_migrated_while_the_log_has_the_rules_of_an_earlier_build() {
 
 #[tokio::test(flavor = "multi_thread")]
 #[ignore = "ci: needs PostgreSQL"]
-async fn the_schema_of_the_last_release_is_written_until_the_switch_and_then_migrated() {
+async fn a_released_schema_is_written_until_the_switch_and_then_migrated() {
     let mut rig = Rig::empty(20).await;
     let founding = rig.traffic.founding();
     rig.send(founding).await;

@@ -73,7 +73,9 @@ pub enum Error {
     Open(OpenError),
     #[error(transparent)]
     Audit(#[from] holdfast_marketplace::audit::Error),
-    #[error("{0} (to accept this, run `holdfast serve --accept-loss` once)")]
+    #[error(
+        "{0} (to accept this, run `holdfast serve --accept-loss` once; the warning above says what is lost)"
+    )]
     Lost(OpenError),
     #[error(
         "this data directory was created with a horizon of {made} nights; start with \

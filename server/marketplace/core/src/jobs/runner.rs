@@ -47,6 +47,8 @@ impl Runner {
 
     pub fn spawn_on(&mut self, runtime: &Handle, job: Job) {
         let Job { name, work } = job;
+        let dead = metrics::gauge!("holdfast_job_dead", "name" => name);
+        dead.set(0.0);
         let vital = matches!(work, Work::Graceful(_)).then(|| self.panicked.clone());
         let work = AssertUnwindSafe(run(work, self.leads.clone(), self.stopping()));
         self.tasks.push(runtime.spawn(async move {
@@ -57,7 +59,7 @@ impl Runner {
                     "a background job has panicked, which is a bug: guests wait for its work until \
                      this node starts again. Restart the node, and report it"
                 );
-                metrics::gauge!("holdfast_job_dead", "name" => name).set(1.0);
+                dead.set(1.0);
                 if let Some(panicked) = vital {
                     panicked.send_replace(Some(name));
                 }

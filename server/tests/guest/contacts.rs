@@ -72,7 +72,7 @@ async fn the_confirmation_and_its_calendar_file_say_how_to_reach_the_hotel() {
     let mail = smtp.mail(GUEST, 1).await;
     let both = ["Sea ไทย 1 ถนนทวีวงศ์ ภูเก็ต", "076 123 456", "front@example.com", "No durian"];
     says(&mail, &both);
-    says(&mail, &["1 Thawiwong Road, Phuket", "Malee", "Room 1: Niran", "21:45"]);
+    says(&mail, &["1 Thawiwong Road, Phuket", "Malee", "Room 1", "Niran · 1 × Room 0", "21:45"]);
     let unfolded = mail["calendar"][0][1].as_str().unwrap().replace('\r', "").replace("\n ", "");
     assert!(unfolded.contains("\nLOCATION:Sea\\, 1 Thawiwong Road\\, Phuket\n"), "{unfolded}");
     assert!(both.iter().all(|text| unfolded.contains(text)), "{unfolded}");

@@ -252,20 +252,26 @@ run "the_waf_lets_files_pass_and_the_cdn_keeps_no_page" {
     condition = alltrue([for path in [
       "/v1/ari", "/v1/uploads/abc", "/v1/hotels/htl_1/inventory/import", "/admin/fx/upload",
       "/partner/hotels/htl_1/import/upload", "/partner/hotels/htl_1/import/spreadsheet", "/partner/hotels/htl_1/photos/upload",
+      "/v1/bookings/bkg_1/payment/claim", "/bookings/bkg_1/claim",
     ] : can(regex(local.file_paths, path))])
     error_message = "The managed rules would block a file."
   }
 
   assert {
-    condition = !anytrue([for path in ["/v1/search", "/v1/holds", "/v1/auth/token", "/v1/arise", "/login", "/x/v1/ari"] :
-      can(regex(local.file_paths, path)) || can(regex(local.long_paths, path))
+    condition = !anytrue([for path in ["/v1/search", "/v1/holds", "/v1/auth/token", "/v1/arise", "/login", "/x/v1/ari", "/bookings/bkg_1/cancel"] :
+      can(regex(local.file_paths, path))
     ])
     error_message = "An exception of the WAF is too wide."
   }
 
   assert {
-    condition     = contains(local.counted, "CrossSiteScripting_BODY") && contains(local.counted, "GenericLFI_BODY")
-    error_message = "The managed rules could block a booking for its text."
+    condition = length(aws_wafv2_web_acl.this.rule) == 4 && toset(local.counted) == toset(flatten([
+      for rule in aws_wafv2_web_acl.this.rule : [
+        for override in try(rule.statement[0].managed_rule_group_statement[0].rule_action_override, []) :
+        override.name if length(override.action_to_use[0].count) == 1
+      ]
+    ]))
+    error_message = "trial/waf.py assumes two rate limits and two managed groups, in which the rules in `counted` only count."
   }
 
   assert {

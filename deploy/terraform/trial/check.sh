@@ -27,6 +27,7 @@ lint)
     need terraform tflint
     terraform fmt -check -diff -recursive
     tflint --recursive --config "$PWD/.tflint.hcl"
+    python3 "$trial/waf.py"
     ;;
 validate)
     in_each validate account environments/*/

@@ -1,13 +1,15 @@
+# trial/waf.py tries these exceptions on every route.
 locals {
-  # The bulk stream, imports and photos. Their bodies are large, and may look like anything.
-  file_paths = "^/(v1/(ari$|uploads/|hotels/[^/]+/inventory/import$)|partner/hotels/[^/]+/(import|photos)/|admin/fx/upload$)"
+  # The bulk stream, imports, photos and payment slips. Their bodies may look like anything.
+  file_paths = "^/(v1/(ari$|uploads/|hotels/[^/]+/inventory/import$|bookings/[^/]+/payment/claim$)|partner/hotels/[^/]+/(import|photos)/|admin/fx/upload$|bookings/[^/]+/claim$)"
 
-  # Forms and JSON that can exceed 8 KB: a Thai letter takes nine bytes in a form. Nodes limit them.
-  long_paths = "^/(v1/)?(partner|admin|hotels|room-types|rate-plans|bookings|payments/webhooks)(/|$)"
-
-  # The rules of the common group that only count. Partners' programs need not name themselves, and the
-  # last two can take a guest's text for an attack. The pages show it only as text.
-  counted = ["SizeRestrictions_BODY", "NoUserAgent_HEADER", "CrossSiteScripting_BODY", "GenericLFI_BODY"]
+  # The rules of the common group that only count. Nodes limit sizes themselves, and honest requests exceed AWS's:
+  # a batch has up to 4 MiB, and a Thai letter takes nine bytes in a form or a query. Partners' programs need not name
+  # themselves. The last three can take a guest's text or a webhook's address for an attack.
+  counted = [
+    "SizeRestrictions_BODY", "SizeRestrictions_QUERYSTRING", "NoUserAgent_HEADER",
+    "CrossSiteScripting_BODY", "GenericLFI_BODY", "GenericRFI_BODY",
+  ]
 }
 
 # Requests are not sampled, because the samples would contain tokens and cookies.
@@ -128,51 +130,6 @@ resource "aws_wafv2_web_acl" "this" {
         cloudwatch_metrics_enabled = true
         sampled_requests_enabled   = false
       }
-    }
-  }
-
-  rule {
-    name     = "long-body"
-    priority = 5
-
-    action {
-      block {}
-    }
-
-    statement {
-      and_statement {
-        statement {
-          label_match_statement {
-            scope = "LABEL"
-            key   = "awswaf:managed:aws:core-rule-set:SizeRestrictions_Body"
-          }
-        }
-
-        statement {
-          not_statement {
-            statement {
-              regex_match_statement {
-                regex_string = local.long_paths
-
-                field_to_match {
-                  uri_path {}
-                }
-
-                text_transformation {
-                  priority = 0
-                  type     = "NORMALIZE_PATH"
-                }
-              }
-            }
-          }
-        }
-      }
-    }
-
-    visibility_config {
-      metric_name                = "long-body"
-      cloudwatch_metrics_enabled = true
-      sampled_requests_enabled   = false
     }
   }
 

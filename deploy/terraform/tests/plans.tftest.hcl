@@ -25,6 +25,8 @@ variables {
   boundary_arn = "arn:aws:iam::123456789012:policy/boundary"
   protect      = true
   volume_gib   = 50
+  account_id   = "123456789012"
+  mail_by_ses  = false
   sources      = "{account,environments,modules}/**/*.tf"
   learners     = { min = 2, max = 6, cpu = 512, memory_mib = 4096, searches_per_second = 75 }
 
@@ -65,6 +67,11 @@ run "a_restore_begins_a_generation_and_no_secret_is_a_setting" {
       local.settings.HOLDFAST_CLUSTER_ID != md5("123456789012/holdfast-test/1")
     )
     error_message = "A restored cluster needs its own id, directory and backup."
+  }
+
+  assert {
+    condition     = local.settings.HOLDFAST_IDENTITY_MODE == "oidc" && local.settings.HOLDFAST_IDENTITY_ISSUER == "https://id.example.com"
+    error_message = "A deployment that chooses nothing must keep Cognito."
   }
 
   assert {
@@ -370,5 +377,75 @@ run "each_github_environment_has_its_own_role" {
       alltrue([for policy in aws_iam_policy.boundary : length(policy.policy) <= 6144])
     )
     error_message = "A policy is longer than IAM allows."
+  }
+}
+
+run "local_accounts_leave_out_the_issuer" {
+  command = plan
+  module {
+    source = "./modules/marketplace"
+  }
+
+  override_module {
+    target  = module.identity
+    outputs = { issuer = null, client_id = null, user_pool_id = null, sender = "a@example.com" }
+  }
+
+  variables {
+    voters               = { instance_type = "t3.medium", volume_gib = 50 }
+    database             = { instance_class = "db.t4g.micro", multi_az = true }
+    payment_providers    = ["promptpay"]
+    requests_per_address = 100
+    options              = { database_authority_pem = "PEM", accounts = "local" }
+  }
+
+  assert {
+    condition = { for name, value in local.settings : name => value if startswith(name, "HOLDFAST_IDENTITY_") } == {
+      HOLDFAST_IDENTITY_MODE = "embedded", HOLDFAST_IDENTITY_REQUIRE_SECOND_FACTOR = "admin"
+    }
+    error_message = "A node with local accounts refuses an issuer's keys, and its admins need a second factor."
+  }
+}
+
+run "cognito_gives_the_address_and_can_require_a_second_factor" {
+  command = plan
+  module {
+    source = "./modules/identity"
+  }
+
+  variables {
+    cognito               = true
+    require_second_factor = true
+  }
+
+  assert {
+    condition = (
+      contains(aws_cognito_user_pool_client.pages[0].allowed_oauth_scopes, "email") &&
+      !can(regex("read_attributes +=", file("modules/identity/main.tf"))) &&
+      aws_cognito_user_pool.this[0].auto_verified_attributes == toset(["email"])
+    )
+    error_message = "The nodes need email and email_verified in the ID token."
+  }
+
+  assert {
+    condition     = aws_cognito_user_pool.this[0].mfa_configuration == "ON"
+    error_message = "Cognito's pages enrol users only if the factor is required."
+  }
+}
+
+run "local_accounts_have_mail_but_no_pool" {
+  command = plan
+  module {
+    source = "./modules/identity"
+  }
+
+  variables {
+    cognito               = false
+    require_second_factor = false
+  }
+
+  assert {
+    condition     = length(aws_cognito_user_pool.this) == 0 && output.issuer == null && length(aws_route53_record.dkim) == 3
+    error_message = "Local accounts need the sender, and nothing of Cognito."
   }
 }

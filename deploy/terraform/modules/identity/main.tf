@@ -1,12 +1,14 @@
-# Sign-in with Cognito. Whoever signs up is a guest; an operator puts partners and admins into their group.
+# Sign-in with Cognito, unless the nodes keep the accounts.
+# Whoever signs up is a guest; an operator puts partners and admins into their group.
 
 resource "aws_cognito_user_pool" "this" {
+  count                    = var.cognito ? 1 : 0
   name                     = var.name
   user_pool_tier           = "LITE"
   deletion_protection      = var.protect ? "ACTIVE" : "INACTIVE"
   username_attributes      = ["email"]
   auto_verified_attributes = ["email"]
-  mfa_configuration        = "OPTIONAL"
+  mfa_configuration        = var.require_second_factor ? "ON" : "OPTIONAL"
 
   software_token_mfa_configuration {
     enabled = true
@@ -40,20 +42,24 @@ resource "aws_cognito_user_pool" "this" {
 }
 
 resource "aws_cognito_user_group" "role" {
-  for_each     = toset(["guest", "partner", "admin"])
+  for_each     = toset(var.cognito ? ["guest", "partner", "admin"] : [])
   name         = each.key
-  user_pool_id = aws_cognito_user_pool.this.id
+  user_pool_id = aws_cognito_user_pool.this[0].id
 }
 
 resource "aws_cognito_user_pool_domain" "this" {
+  count        = var.cognito ? 1 : 0
   domain       = "${var.name}-${var.account_id}"
-  user_pool_id = aws_cognito_user_pool.this.id
+  user_pool_id = aws_cognito_user_pool.this[0].id
 }
 
 # A public client with PKCE. A client's secret would be in the state.
+# The nodes need `email` and `email_verified` in the ID token. The scope `email` asks for both, and a client without
+# `read_attributes` may read both.
 resource "aws_cognito_user_pool_client" "pages" {
+  count                                = var.cognito ? 1 : 0
   name                                 = "pages"
-  user_pool_id                         = aws_cognito_user_pool.this.id
+  user_pool_id                         = aws_cognito_user_pool.this[0].id
   generate_secret                      = false
   supported_identity_providers         = ["COGNITO"]
   allowed_oauth_flows_user_pool_client = true

@@ -1,13 +1,13 @@
 output "issuer" {
-  value = "https://${aws_cognito_user_pool.this.endpoint}"
+  value = one([for pool in aws_cognito_user_pool.this : "https://${pool.endpoint}"])
 }
 
 output "client_id" {
-  value = aws_cognito_user_pool_client.pages.id
+  value = one(aws_cognito_user_pool_client.pages[*].id)
 }
 
 output "user_pool_id" {
-  value = aws_cognito_user_pool.this.id
+  value = one(aws_cognito_user_pool.this[*].id)
 }
 
 output "sender" {

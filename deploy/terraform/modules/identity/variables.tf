@@ -21,3 +21,12 @@ variable "protect" {
 variable "mail_by_ses" {
   type = bool
 }
+
+variable "cognito" {
+  description = "Whether to make a user pool."
+  type        = bool
+}
+
+variable "require_second_factor" {
+  type = bool
+}

@@ -100,6 +100,9 @@ module "identity" {
   zone_id     = local.zone_id
   protect     = var.protect
   mail_by_ses = var.options.sign_up_mail_by_ses
+
+  cognito               = var.options.accounts == "cognito"
+  require_second_factor = var.options.cognito_requires_second_factor
 }
 
 module "hosts" {

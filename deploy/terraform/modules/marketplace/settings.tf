@@ -14,35 +14,41 @@ locals {
   # Releases before 0.3.0 refuse this variable, even if it is false.
   strict = var.strict ? { HOLDFAST_LIMITS_STRICT = "true" } : {}
 
-  settings = merge({
-    AWS_REGION                          = local.account.region
-    HOLDFAST_CLUSTER_ID                 = md5("${local.account.id}/${local.name}/${local.generation}")
-    HOLDFAST_DATA_DIR                   = "/var/lib/holdfast/generation-${local.generation}"
-    HOLDFAST_BACKUP_TO                  = "${local.backups}-${local.generation}"
-    HOLDFAST_BACKUP_EVERY               = "15s"
-    HOLDFAST_LOG_FORMAT                 = "json"
-    HOLDFAST_PAGES_URL                  = local.url
-    HOLDFAST_HTTP_TRUSTED_PROXIES       = join(",", local.vpc.private_cidrs)
-    HOLDFAST_MEDIA_STORE                = "s3://${module.storage.buckets.files}/media"
-    HOLDFAST_MEDIA_PUBLIC_URL           = "${local.url}/photos/files"
-    HOLDFAST_IMPORTS_QUEUE              = module.queues.imports.url
-    HOLDFAST_EVENTS_EVENTBRIDGE         = module.queues.bus.name
-    HOLDFAST_MAIL_FROM                  = "Holdfast <${module.identity.sender}>"
-    HOLDFAST_MAIL_SES                   = "true"
-    HOLDFAST_MIRROR_URL                 = module.database.mirror.url
-    HOLDFAST_MIRROR_AUTHORITY_PEM       = module.database.mirror.authority_pem
+  identity = var.options.accounts == "cognito" ? {
     HOLDFAST_IDENTITY_MODE              = "oidc"
     HOLDFAST_IDENTITY_ISSUER            = module.identity.issuer
     HOLDFAST_IDENTITY_CLIENT_ID         = module.identity.client_id
     HOLDFAST_IDENTITY_AUDIENCE          = module.identity.client_id
     HOLDFAST_IDENTITY_AUDIENCE_CLAIM    = "client_id"
     HOLDFAST_IDENTITY_EVERYONE_IS_GUEST = "true"
-    HOLDFAST_PAYMENTS_PROVIDERS         = join(",", var.payment_providers)
+    } : {
+    HOLDFAST_IDENTITY_MODE                  = "embedded"
+    HOLDFAST_IDENTITY_REQUIRE_SECOND_FACTOR = "admin"
+  }
+
+  settings = merge({
+    AWS_REGION                    = local.account.region
+    HOLDFAST_CLUSTER_ID           = md5("${local.account.id}/${local.name}/${local.generation}")
+    HOLDFAST_DATA_DIR             = "/var/lib/holdfast/generation-${local.generation}"
+    HOLDFAST_BACKUP_TO            = "${local.backups}-${local.generation}"
+    HOLDFAST_BACKUP_EVERY         = "15s"
+    HOLDFAST_LOG_FORMAT           = "json"
+    HOLDFAST_PAGES_URL            = local.url
+    HOLDFAST_HTTP_TRUSTED_PROXIES = join(",", local.vpc.private_cidrs)
+    HOLDFAST_MEDIA_STORE          = "s3://${module.storage.buckets.files}/media"
+    HOLDFAST_MEDIA_PUBLIC_URL     = "${local.url}/photos/files"
+    HOLDFAST_IMPORTS_QUEUE        = module.queues.imports.url
+    HOLDFAST_EVENTS_EVENTBRIDGE   = module.queues.bus.name
+    HOLDFAST_MAIL_FROM            = "Holdfast <${module.identity.sender}>"
+    HOLDFAST_MAIL_SES             = "true"
+    HOLDFAST_MIRROR_URL           = module.database.mirror.url
+    HOLDFAST_MIRROR_AUTHORITY_PEM = module.database.mirror.authority_pem
+    HOLDFAST_PAYMENTS_PROVIDERS   = join(",", var.payment_providers)
 
     # The defaults of these two would together fill a small volume.
     HOLDFAST_AUDIT_MAX_MIB = tostring(var.voters.volume_gib * 256)
     HOLDFAST_FEED_MAX_MIB  = tostring(var.voters.volume_gib * 64)
-  }, local.strict, var.options.settings)
+  }, local.identity, local.strict, var.options.settings)
 
   secrets = merge({
     HOLDFAST_CLUSTER_SIGNING_KEY    = module.secrets.arns.signing-key

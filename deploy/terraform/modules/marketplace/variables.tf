@@ -72,6 +72,9 @@ variable "options" {
     database_authority_pem = optional(string)
     collector_image        = optional(string, "public.ecr.aws/aws-observability/aws-otel-collector:v0.43.3")
 
+    accounts                       = optional(string, "cognito")
+    cognito_requires_second_factor = optional(bool, false)
+
     # EC2 resolves this whenever it starts a machine, so a new machine has the newest image.
     ami = optional(string, "resolve:ssm:/aws/service/ecs/optimized-ami/amazon-linux-2023/recommended/image_id")
 
@@ -86,6 +89,16 @@ variable "options" {
   validation {
     condition     = !anytrue([for name in keys(var.options.settings) : can(regex("(SECRET|PASSWORD|TOKEN|_KEY|_KEY_PEM)$", name))])
     error_message = "A value in settings is stored in the state. Put a secret into Secrets Manager, and name its ARN in secrets."
+  }
+
+  validation {
+    condition     = contains(["cognito", "local"], var.options.accounts)
+    error_message = "accounts must be \"cognito\" or \"local\"."
+  }
+
+  validation {
+    condition     = var.options.accounts == "cognito" || !var.options.cognito_requires_second_factor
+    error_message = "For local accounts, name the roles that need a second factor as HOLDFAST_IDENTITY_REQUIRE_SECOND_FACTOR in settings."
   }
 
   validation {

@@ -59,3 +59,21 @@ locals {
     HOLDFAST_MIRROR_REPORT_PASSWORD = module.secrets.arns.report-password
   }, var.options.secrets)
 }
+
+locals {
+  issuer = try(local.settings.HOLDFAST_IDENTITY_ISSUER, "local accounts")
+}
+
+# A user's id is derived from the issuer, so this remembers the first one, and fails a plan that has another.
+resource "terraform_data" "issuer" {
+  input = local.issuer
+
+  lifecycle {
+    ignore_changes = [input]
+
+    postcondition {
+      condition     = self.input == local.issuer
+      error_message = "The users of ${self.input} would lose their bookings and hotels. See Accounts in docs/operating/aws.md."
+    }
+  }
+}

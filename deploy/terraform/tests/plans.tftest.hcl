@@ -14,21 +14,22 @@ mock_provider "aws" {
 }
 
 variables {
-  name         = "holdfast-test"
-  environment  = "test"
-  domain       = "hotels.example.com"
-  zone_id      = "Z1"
-  region       = "ap-southeast-1"
-  account      = { id = "123456789012", region = "ap-southeast-1" }
-  image        = "123456789012.dkr.ecr.ap-southeast-1.amazonaws.com/holdfast@sha256:00"
-  key_arn      = "arn:aws:kms:ap-southeast-1:123456789012:key/1"
-  boundary_arn = "arn:aws:iam::123456789012:policy/boundary"
-  protect      = true
-  volume_gib   = 50
-  account_id   = "123456789012"
-  mail_by_ses  = false
-  sources      = "{account,environments,modules}/**/*.tf"
-  learners     = { min = 2, max = 6, cpu = 512, memory_mib = 4096, searches_per_second = 75 }
+  name          = "holdfast-test"
+  environment   = "test"
+  domain        = "hotels.example.com"
+  zone_id       = "Z1"
+  region        = "ap-southeast-1"
+  account       = { id = "123456789012", region = "ap-southeast-1" }
+  image         = "123456789012.dkr.ecr.ap-southeast-1.amazonaws.com/holdfast@sha256:00"
+  key_arn       = "arn:aws:kms:ap-southeast-1:123456789012:key/1"
+  boundary_arn  = "arn:aws:iam::123456789012:policy/boundary"
+  protect       = true
+  volume_gib    = 50
+  account_id    = "123456789012"
+  bounce_emails = ["ops@example.com"]
+  mail_by_ses   = false
+  sources       = "{account,environments,modules}/**/*.tf"
+  learners      = { min = 2, max = 6, cpu = 512, memory_mib = 4096, searches_per_second = 75 }
 
   vpc = {
     id              = "vpc-1"
@@ -197,6 +198,11 @@ run "readiness_routes_and_never_ends_a_task" {
   assert {
     condition     = !anytrue([for action in flatten(local.node_permissions[*].Action) : strcontains(action, "*") || action == "s3:DeleteObjectVersion"])
     error_message = "A node's role names each action, and cannot destroy versions."
+  }
+
+  assert {
+    condition     = contains(flatten(local.node_permissions[*].Resource), "arn:aws:ses:ap-southeast-1:123456789012:configuration-set/holdfast-test")
+    error_message = "SES refuses every mail of a role that may not use the sender's configuration set."
   }
 
   assert {
@@ -447,5 +453,14 @@ run "local_accounts_have_mail_but_no_pool" {
   assert {
     condition     = length(aws_cognito_user_pool.this) == 0 && output.issuer == null && length(aws_route53_record.dkim) == 3
     error_message = "Local accounts need the sender, and nothing of Cognito."
+  }
+
+  assert {
+    condition = (
+      aws_sesv2_email_identity.this.configuration_set_name == "holdfast-test" &&
+      aws_sesv2_configuration_set_event_destination.bounces.event_destination[0].enabled &&
+      keys(aws_sns_topic_subscription.bounces) == ["ops@example.com"]
+    )
+    error_message = "Nobody would see bounces."
   }
 }

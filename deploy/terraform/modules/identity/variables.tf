@@ -30,3 +30,11 @@ variable "cognito" {
 variable "require_second_factor" {
   type = bool
 }
+
+variable "key_arn" {
+  type = string
+}
+
+variable "bounce_emails" {
+  type = set(string)
+}

@@ -62,6 +62,7 @@ variable "options" {
 
   type = object({
     alarm_emails           = optional(set(string), [])
+    bounce_emails          = optional(set(string))
     bulk_clients           = optional(set(string), [])
     inbox_writers          = optional(map(string), {})
     settings               = optional(map(string), {})

@@ -46,7 +46,7 @@ locals {
   } }
 
   # An alarm fires when its statistic is `above` or `below` the bound in each of so many minutes.
-  # With `required`, a minute without data counts as bad.
+  # With `required`, a minute without data counts as bad. With `sparse`, it changes nothing.
   node_alarms = {
     no-leader    = { metric = "holdfast_leads", statistic = "Maximum", below = 1, minutes = 2, required = true }
     node-stuck   = { metric = "holdfast_stuck", statistic = "Maximum", above = 0, minutes = 3 }
@@ -69,6 +69,11 @@ locals {
         namespace = "AWS/SQS", dimensions = { QueueName = var.dead_letters }
         metric    = "ApproximateNumberOfMessagesVisible", statistic = "Maximum", above = 0, minutes = 1
       }
+
+      # These are rates of the whole account. SES reviews one at 5 % of bounces, or 0.1 % of complaints.
+      mail-bounces    = { namespace = "AWS/SES", metric = "Reputation.BounceRate", statistic = "Maximum", above = 0.04, minutes = 1, sparse = true }
+      mail-complaints = { namespace = "AWS/SES", metric = "Reputation.ComplaintRate", statistic = "Maximum", above = 0.0008, minutes = 1, sparse = true }
+
       database-full = {
         namespace = "AWS/RDS", dimensions = { DBInstanceIdentifier = var.name }
         metric    = "FreeStorageSpace", statistic = "Minimum", below = pow(2, 30), minutes = 10
@@ -106,7 +111,7 @@ resource "aws_cloudwatch_metric_alarm" "this" {
   threshold           = try(each.value.above, each.value.below)
   period              = 60
   evaluation_periods  = each.value.minutes
-  treat_missing_data  = try(each.value.required, false) ? "breaching" : "notBreaching"
+  treat_missing_data  = try(each.value.required, false) ? "breaching" : try(each.value.sparse, false) ? "ignore" : "notBreaching"
   alarm_actions       = [aws_sns_topic.this.arn]
   ok_actions          = [aws_sns_topic.this.arn]
 }

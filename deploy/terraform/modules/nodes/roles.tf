@@ -24,9 +24,9 @@ locals {
     },
     { Action = ["events:PutEvents", "events:DescribeEventBus"], Resource = [var.access.bus] },
     {
-      # In its sandbox, SES checks the recipient's identity too.
+      # SES also checks the sender's default configuration set, and in its sandbox the recipient's identity.
       Action    = ["ses:SendEmail", "ses:SendRawEmail"]
-      Resource  = ["arn:aws:ses:${var.account.region}:${var.account.id}:identity/*"]
+      Resource  = [for name in ["identity/*", "configuration-set/${var.name}"] : "arn:aws:ses:${var.account.region}:${var.account.id}:${name}"]
       Condition = { StringEquals = { "ses:FromAddress" = var.access.sender } }
     },
     { Action = ["logs:CreateLogStream", "logs:PutLogEvents"], Resource = ["${aws_cloudwatch_log_group.this["metrics"].arn}:*"] },

@@ -34,6 +34,15 @@ resource "aws_kms_key" "this" {
         Resource  = "*"
         Condition = { StringEquals = { "aws:SourceAccount" = var.account.id } }
       },
+      {
+        # SES does not document that it names the account here. The topic's own policy does limit it.
+        Sid       = "BouncesToTheTopic"
+        Effect    = "Allow"
+        Principal = { Service = "ses.amazonaws.com" }
+        Action    = ["kms:Decrypt", "kms:GenerateDataKey*"]
+        Resource  = "*"
+        Condition = { StringEqualsIfExists = { "aws:SourceAccount" = var.account.id } }
+      },
     ]
   })
 }

@@ -464,3 +464,37 @@ run "local_accounts_have_mail_but_no_pool" {
     error_message = "Nobody would see bounces."
   }
 }
+
+run "a_single_refusal_or_gap_raises_an_alarm" {
+  command = plan
+  module {
+    source = "./modules/monitoring"
+  }
+
+  variables {
+    alarm_emails = []
+    log_groups   = { probe = "probe", nodes = "nodes" }
+    dimensions   = { balancer = "balancer", groups = { voters = "1", bookings = "2", blue = "3", green = "4" } }
+    dead_letters = "dead"
+  }
+
+  assert {
+    condition = alltrue([for name in ["backup-gap", "payment-account"] :
+      aws_cloudwatch_metric_alarm.this[name].datapoints_to_alarm == 1 && contains(output.node_metrics, local.alarms[name].metric)
+    ])
+    error_message = "One event must raise the alarm, and the collector must send its metric."
+  }
+
+  assert {
+    condition = (
+      aws_cloudwatch_metric_alarm.this["payment-account"].dimensions == tomap({ cause = "account" }) &&
+      strcontains(file("modules/nodes/collector.yaml.tftpl"), "[[cause]]")
+    )
+    error_message = "An unknown card must not count as a refused account."
+  }
+
+  assert {
+    condition     = alltrue([for name in ["mail-bounces", "mail-complaints"] : aws_cloudwatch_metric_alarm.this[name].treat_missing_data == "ignore"])
+    error_message = "A minute without a rate from SES must not end its alarm."
+  }
+}

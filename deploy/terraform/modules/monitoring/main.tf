@@ -45,7 +45,7 @@ locals {
     dimensions = { LoadBalancer = var.dimensions.balancer, TargetGroup = suffix }
   } }
 
-  # An alarm fires when its statistic is `above` or `below` the bound in each of so many minutes.
+  # An alarm fires when its statistic is `above` or `below` the bound in each of so many minutes, or with `once` in any of them.
   # With `required`, a minute without data counts as bad. With `sparse`, it changes nothing.
   node_alarms = {
     no-leader    = { metric = "holdfast_leads", statistic = "Maximum", below = 1, minutes = 2, required = true }
@@ -57,6 +57,13 @@ locals {
     money-waits  = { metric = "holdfast_payments_failing", statistic = "Maximum", above = 0, minutes = 15 }
     feed-behind  = { metric = "holdfast_feed_reader_lag_entries", statistic = "Maximum", above = 10000, minutes = 15 }
     inconsistent = { metric = "holdfast_invariant_refusals_total", statistic = "Maximum", above = 0, minutes = 1 }
+
+    # The collector sends a counter's increase.
+    backup-gap = { metric = "holdfast_backup_holes_total", statistic = "Maximum", above = 0, minutes = 60, once = true }
+    payment-account = {
+      metric    = "holdfast_payment_provider_errors_total", dimensions = { cause = "account" }
+      statistic = "Maximum", above = 0, minutes = 15, once = true
+    }
   }
 
   alarms = merge(
@@ -111,6 +118,7 @@ resource "aws_cloudwatch_metric_alarm" "this" {
   threshold           = try(each.value.above, each.value.below)
   period              = 60
   evaluation_periods  = each.value.minutes
+  datapoints_to_alarm = try(each.value.once, false) ? 1 : null
   treat_missing_data  = try(each.value.required, false) ? "breaching" : try(each.value.sparse, false) ? "ignore" : "notBreaching"
   alarm_actions       = [aws_sns_topic.this.arn]
   ok_actions          = [aws_sns_topic.this.arn]

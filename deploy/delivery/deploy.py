@@ -9,7 +9,7 @@ import signal
 import time
 from typing import Any
 
-from . import smoke
+from . import mail, smoke
 from .command import FAILURES, Failure, Patience, aws, finish, say
 from .record import Record, Release
 from .rollout import Health, Rollout
@@ -155,7 +155,12 @@ def main() -> None:
     except Exception as failure:
         deployment.notify("failed", str(failure))
         raise
-    deployment.notify("deployed", "The image has passed the smoke test, and the versions are switched.")
+    message = "The image has passed the smoke test, and the versions are switched."
+    if (sender := deployment.output.get("mail")) and (warning := mail.warning(**sender)):
+        say(warning)
+        deployment.notify("deployed, but check the mail", f"{message} {warning}")
+    else:
+        deployment.notify("deployed", message)
     say(f"{arguments.environment} runs {arguments.image}")
 
 

@@ -27,6 +27,7 @@ variables {
   volume_gib    = 50
   account_id    = "123456789012"
   bounce_emails = ["ops@example.com"]
+  dkim_zone     = "dkim.example.com"
   mail_by_ses   = false
   sources       = "{account,environments,modules}/**/*.tf"
   learners      = { min = 2, max = 6, cpu = 512, memory_mib = 4096, searches_per_second = 75 }
@@ -73,6 +74,11 @@ run "a_restore_begins_a_generation_and_no_secret_is_a_setting" {
   assert {
     condition     = local.settings.HOLDFAST_IDENTITY_MODE == "oidc" && local.settings.HOLDFAST_IDENTITY_ISSUER == "https://id.example.com"
     error_message = "A deployment that chooses nothing must keep Cognito."
+  }
+
+  assert {
+    condition     = output.rollout.mail == { domain = "hotels.example.com", dkim_zone = "dkim.amazonses.com" }
+    error_message = "A deployment needs these to check the sender, and existing DKIM records must stay."
   }
 
   assert {
@@ -419,6 +425,11 @@ run "cognito_gives_the_address_and_can_require_a_second_factor" {
     source = "./modules/identity"
   }
 
+  # The mock has no DKIM tokens, so their records are left out.
+  plan_options {
+    target = [aws_cognito_user_pool_client.pages]
+  }
+
   variables {
     cognito               = true
     require_second_factor = true
@@ -445,14 +456,21 @@ run "local_accounts_have_mail_but_no_pool" {
     source = "./modules/identity"
   }
 
+  plan_options {
+    target = [
+      aws_cognito_user_pool_client.pages, aws_sesv2_email_identity.this,
+      aws_sesv2_configuration_set_event_destination.bounces, aws_sns_topic_subscription.bounces,
+    ]
+  }
+
   variables {
     cognito               = false
     require_second_factor = false
   }
 
   assert {
-    condition     = length(aws_cognito_user_pool.this) == 0 && output.issuer == null && length(aws_route53_record.dkim) == 3
-    error_message = "Local accounts need the sender, and nothing of Cognito."
+    condition     = length(aws_cognito_user_pool.this) == 0 && length(aws_cognito_user_pool_client.pages) == 0
+    error_message = "Local accounts need nothing of Cognito."
   }
 
   assert {

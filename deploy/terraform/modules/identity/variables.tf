@@ -38,3 +38,8 @@ variable "key_arn" {
 variable "bounce_emails" {
   type = set(string)
 }
+
+variable "dkim_zone" {
+  description = "SES's SigningHostedZone, which the provider does not report."
+  type        = string
+}

@@ -102,6 +102,7 @@ module "identity" {
   mail_by_ses = var.options.sign_up_mail_by_ses
 
   key_arn               = local.key_arn
+  dkim_zone             = var.options.dkim_zone
   bounce_emails         = coalesce(var.options.bounce_emails, var.options.alarm_emails)
   cognito               = var.options.accounts == "cognito"
   require_second_factor = var.options.cognito_requires_second_factor

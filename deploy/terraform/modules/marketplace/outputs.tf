@@ -7,6 +7,7 @@ output "rollout" {
     region             = local.account.region
     url                = local.url
     notification_topic = module.monitoring.topic_arn
+    mail               = { domain = var.domain, dkim_zone = var.options.dkim_zone }
   })
 }
 

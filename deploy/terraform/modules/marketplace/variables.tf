@@ -63,6 +63,7 @@ variable "options" {
   type = object({
     alarm_emails           = optional(set(string), [])
     bounce_emails          = optional(set(string))
+    dkim_zone              = optional(string, "dkim.amazonses.com")
     bulk_clients           = optional(set(string), [])
     inbox_writers          = optional(map(string), {})
     settings               = optional(map(string), {})

@@ -46,6 +46,38 @@ jobs:
     environment: release
     permissions:
       contents: write # for the release
+      id-token: write # for the signatures
+      packages: write # for the image
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          persist-credentials: false
+      - uses: ./.github/actions/prepare
+      - uses: actions/download-artifact@3e5f45b2cfb9172054b4087a40e8e0b5a5461e7c # v8.0.1
+        with:
+          name: build
+          path: target
+      - id: push
+        run: ./dev publish push "$GITHUB_REF_NAME" --github
+        env:
+          GH_TOKEN: ${{ github.token }}
+      - run: ./dev publish sign "$IMAGE"
+        env:
+          IMAGE: ${{ steps.push.outputs.image }}
+      - run: ./dev publish release "$GITHUB_REF_NAME"
+        env:
+          GH_TOKEN: ${{ github.token }}
+
+  # Without AWS, this job and the two that need it are skipped.
+  ecr:
+    name: Push to ECR and sign
+    needs: publish
+    if: vars.AWS_REGION != ''
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    environment: release
+    permissions:
+      contents: read
       id-token: write # for the role in AWS, and for the signatures
     outputs:
       image: ${{ steps.push.outputs.image }}
@@ -69,28 +101,25 @@ jobs:
       - run: ./dev publish sign "$IMAGE"
         env:
           IMAGE: ${{ steps.push.outputs.image }}
-      - run: ./dev publish release "$GITHUB_REF_NAME"
-        env:
-          GH_TOKEN: ${{ github.token }}
 
   staging:
     name: Staging
-    needs: publish
+    needs: ecr
     uses: ./.github/workflows/deploy.yml
     permissions:
       contents: read
       id-token: write # for the role in AWS
     with:
       environment: staging
-      image: ${{ needs.publish.outputs.image }}
+      image: ${{ needs.ecr.outputs.image }}
 
   production:
     name: Production
-    needs: [publish, staging]
+    needs: [ecr, staging]
     uses: ./.github/workflows/deploy.yml
     permissions:
       contents: read
       id-token: write # for the role in AWS
     with:
       environment: production
-      image: ${{ needs.publish.outputs.image }}
+      image: ${{ needs.ecr.outputs.image }}

@@ -21,6 +21,7 @@ SUMS = PACKAGES / "SHA256SUMS"
 CRATES_SBOM = PACKAGES / f"holdfast-{VERSION}.cdx.json"
 IMAGE_SBOM = PACKAGES / f"holdfast-{VERSION}-image.cdx.json"
 LOCAL_IMAGE = "localhost/holdfast"
+GITHUB_REGISTRY = "ghcr.io"
 
 
 def release_notes(tag: str) -> str:
@@ -87,20 +88,37 @@ def archived_configuration() -> str:
     return f"sha256:{Path(manifest[0]['Config']).stem}"
 
 
+def upload(repository: str, tag: str) -> None:
+    run("docker", "load", "-i", ARCHIVE)
+    run("docker", "tag", LOCAL_IMAGE, f"{repository}:{tag}")
+    run("docker", "push", f"{repository}:{tag}")
+
+
 def push(tag: str) -> None:
     """Tags cannot be changed, so a second run finds the image of the first."""
     repository = setting("HOLDFAST_REPOSITORY")
     configuration = archived_configuration()
     log_in(repository.partition("/")[0])
     if not pushed_image(repository, tag):
-        run("docker", "load", "-i", ARCHIVE)
-        run("docker", "tag", LOCAL_IMAGE, f"{repository}:{tag}")
-        run("docker", "push", f"{repository}:{tag}")
+        upload(repository, tag)
     pushed = pushed_image(repository, tag)
     # What somebody else has left under this tag must be neither signed nor deployed.
     if not pushed or json.loads(pushed["imageManifest"]).get("config", {}).get("digest") != configuration:
         raise Failure(f"{repository}:{tag} is not the image of this build: delete it there, or use another tag")
     set_output("image", f"{repository}@{pushed['imageId']['imageDigest']}")
+
+
+def push_to_github(tag: str) -> None:
+    """The digest is that of Docker's own push, because a tag there can be changed."""
+    repository = f"{GITHUB_REGISTRY}/{setting('GITHUB_REPOSITORY').lower()}"
+    user = setting("GITHUB_ACTOR")
+    run("docker", "login", "--username", user, "--password-stdin", GITHUB_REGISTRY, stdin=setting("GH_TOKEN"))
+    upload(repository, tag)
+    images = json.loads(read("docker", "image", "inspect", "--format={{json .RepoDigests}}", f"{repository}:{tag}"))
+    image = next((image for image in images if image.startswith(f"{repository}@")), None)
+    if not image:
+        raise Failure(f"Docker knows no digest of {repository}:{tag}")
+    set_output("image", image)
 
 
 def sign(image: str | None, key: str | None) -> None:
@@ -129,7 +147,9 @@ def main() -> None:
     commands = parser.add_subparsers(dest="command", required=True)
     building = commands.add_parser("build", help="build target/image.tar and target/package, with SBOMs, and scan")
     building.add_argument("tag", nargs="?", help="of a release; it must be v and the version")
-    commands.add_parser("push", help="push the image to ECR, and print it with its digest").add_argument("tag")
+    pushing = commands.add_parser("push", help="push the image to ECR, and print it with its digest")
+    pushing.add_argument("tag")
+    pushing.add_argument("--github", action="store_true", help="to GitHub's container registry instead")
     signing = commands.add_parser("sign", help="sign the packages' checksums, and a pushed image with its SBOMs")
     signing.add_argument("image", nargs="?", help="REPOSITORY@sha256:DIGEST")
     signing.add_argument("--key", help="a private key for cosign, instead of the workflow's identity")
@@ -137,6 +157,8 @@ def main() -> None:
     arguments = parser.parse_args()
     if arguments.command == "sign":
         sign(arguments.image, arguments.key)
+    elif arguments.command == "push" and arguments.github:
+        push_to_github(arguments.tag)
     else:
         {"build": build, "push": push, "release": release}[arguments.command](arguments.tag)
 

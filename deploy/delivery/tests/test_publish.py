@@ -98,3 +98,14 @@ class Publishing(unittest.TestCase):
         self.assertEqual(pushes(), ["localhost/holdfast:v1"])
         self.assertEqual(self.account.calls[0]["stdin"], "a password")
         self.assertEqual((self.account.folder / "outputs").read_text(), f"image={image('holdfast')}\n" * 2)
+
+    def test_an_image_goes_to_github_without_a_request_to_aws(self):
+        pushed = f"ghcr.io/owner/holdfast@sha256:{'b' * 64}"
+        self.account.operations.clear()
+        self.account.install("docker", lambda arguments: (0, json.dumps([image("holdfast"), pushed])))
+        self.assertNotIn("a token", self.account.run("publish", "push", "v1", "--github"))
+        self.assertEqual(self.account.calls[0]["stdin"], "a token")
+        self.assertIn(["push", "ghcr.io/owner/holdfast:v1"], self.account.arguments("docker"))
+        self.assertEqual((self.account.folder / "outputs").read_text(), f"image={pushed}\n")
+        self.account.install("docker", lambda arguments: (0, "[]"))
+        self.assertIn("no digest", self.account.run("publish", "push", "v1", "--github", exit_code=1))

@@ -35,6 +35,15 @@ resource "aws_ecs_service" "%s" {
 }
 """
 
+# The emulator forgets an identity's configuration set, and has no operation to set it again.
+SENDER_OVERRIDE = """
+resource "aws_sesv2_email_identity" "this" {
+  lifecycle {
+    ignore_changes = [configuration_set_name]
+  }
+}
+"""
+
 # Two hundred hotels make twenty thousand events, for which the emulator needs minutes.
 DEMO_OVERRIDE = """
 module "marketplace" {
@@ -56,6 +65,7 @@ class Root:
         (self.folder / "emulator_override.tf").write_text(PROVIDER_OVERRIDE)
         services = SERVICE_OVERRIDE % "voter" + SERVICE_OVERRIDE % "probe"
         (WORK / "terraform/modules/nodes/emulator_override.tf").write_text(services)
+        (WORK / "terraform/modules/identity/emulator_override.tf").write_text(SENDER_OVERRIDE)
         (WORK / "terraform/environments/staging/demo_override.tf").write_text(DEMO_OVERRIDE)
         (self.folder / "terraform.tfvars.json").write_text(json.dumps(self.variables))
         backend = {}

@@ -1,7 +1,7 @@
 # trial/waf.py tries these exceptions on every route.
 locals {
   # The bulk stream, imports, photos and payment slips. Their bodies may look like anything.
-  file_paths = "^/(v1/(ari$|uploads/|hotels/[^/]+/inventory/import$|bookings/[^/]+/payment/claim$)|partner/hotels/[^/]+/(import|photos)/|admin/fx/upload$|bookings/[^/]+/claim$)"
+  file_paths = "^/(v1/(ari$|uploads/|hotels/[^/]+/inventory/import$|bookings/[^/]+/payment/claim$)|partner/hotels/[^/]+/(import|photos)/|admin/fx/upload$|bookings/[^/]+/claim/upload$)"
 
   # The rules of the common group that only count. Nodes limit sizes themselves, and honest requests exceed AWS's:
   # a batch has up to 4 MiB, and a Thai letter takes nine bytes in a form or a query. Partners' programs need not name

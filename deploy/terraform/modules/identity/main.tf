@@ -54,8 +54,7 @@ resource "aws_cognito_user_pool_domain" "this" {
 }
 
 # A public client with PKCE. A client's secret would be in the state.
-# The nodes need `email` and `email_verified` in the ID token. The scope `email` asks for both, and a client without
-# `read_attributes` may read both.
+# The pages fill in forms from the ID token's `email`, which a client without `read_attributes` may read.
 resource "aws_cognito_user_pool_client" "pages" {
   count                                = var.cognito ? 1 : 0
   name                                 = "pages"

@@ -111,6 +111,8 @@ struct Shared {
     newest: watch::Sender<Position>,
     /// A read or the start has met damage.
     is_suspect: AtomicBool,
+    /// Other nodes may have blocks before the first one here.
+    awaits_earlier: AtomicBool,
 }
 
 impl Shared {

@@ -328,5 +328,8 @@ pub const COPY_ATTEMPTS_MAX: usize = 30;
 /// The pause between two such attempts.
 pub const COPY_ASK_EVERY: Duration = Duration::from_secs(1);
 
+/// How long after a start the readers of the feed wait for a silent member that may have earlier changes.
+pub const EARLIER_FEED_WAIT_MAX: Duration = Duration::from_secs(30);
+
 /// After each so many bytes of entries, a follower waits until it has applied those before them.
 pub const INTAKE_BYTES: usize = if cfg!(holdfast_sim) { 16 * 1024 } else { 32 * 1024 * 1024 };

@@ -195,6 +195,11 @@ impl Node {
         read.unwrap_or(Err(ArchiveError::Closed))
     }
 
+    /// As [`Self::archived`], on a thread that may block.
+    pub fn archived_blocking(&self, id: BookingId) -> Result<Option<Arc<Booking>>, ArchiveError> {
+        self.0.archive.leaving(id).map_or_else(|| self.0.archive.get(id), |it| Ok(Some(it)))
+    }
+
     /// Visits every booking that the archive has written. Reads all of it, and blocks.
     pub fn for_each_archived(
         &self,

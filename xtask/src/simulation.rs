@@ -19,10 +19,10 @@ const NEW_SEEDS_SECONDS: u64 = 10;
 /// Each injected bug, the invariant that it violates, and the seed from which the search is short.
 const BUGS: [(&str, &str, u64); 10] = [
     ("acknowledge_before_sync", "nothing lost", 1),
-    ("refuse_from_a_stale_leader", "refusals true", 19),
+    ("refuse_from_a_stale_leader", "refusals true", 25),
     ("follow_the_wall", "clock steady", 1),
     ("cut_before_the_snapshot_is_durable", "cut stands", 1),
-    ("feed_forgets_the_open_block", "feed complete", 14),
+    ("feed_forgets_the_open_block", "feed complete", 37),
     ("apply_without_validation", "never oversold", 1),
     ("found_without_every_seed", "one cluster", 7),
     ("reuse_the_id_of_a_slot", "one disk", 2),

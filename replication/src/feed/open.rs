@@ -69,8 +69,15 @@ pub(super) fn open(options: FeedOptions, reader: Reader) -> io::Result<Recorder>
     // They may reach beyond the feed, which the replay then writes again.
     let end = Position::after_entry(lost_after.unwrap_or(u64::MAX));
     let spared = Spared::open(&dir, index.begin()..=end)?.into();
-    let shared =
-        Arc::new(Shared { files: FILES, dir, index: index.into(), spared, newest, is_suspect });
+    let shared = Arc::new(Shared {
+        files: FILES,
+        dir,
+        index: index.into(),
+        spared,
+        newest,
+        is_suspect,
+        awaits_earlier: false.into(),
+    });
     let recorder = Recorder::new(shared, reader, bytes_max.unwrap_or(0), on_failure);
     let mut recorder = recorder.with_unsynced(unsynced);
     match source {

@@ -7,6 +7,7 @@
 use std::fmt;
 use std::io::{self, Read, Seek, SeekFrom};
 use std::sync::Arc;
+use std::sync::atomic::Ordering;
 
 use bytes::Bytes;
 use holdfast_snapshot::feed::block::{Carried, HEAD_BYTES, Start, Wanted, skip_to};
@@ -22,6 +23,8 @@ pub enum FeedError {
     /// The reader has missed changes. It can continue after `oldest`.
     #[error("changes up to position {oldest} are no longer kept")]
     Gone { oldest: Position },
+    #[error("this node is still fetching earlier changes. Read them at another node, or try again")]
+    Fetching,
     #[error(
         "the change feed is damaged after position {after}. Read it at another node, or run `holdfast admin scrub`"
     )]
@@ -181,6 +184,10 @@ async fn read(
     after: Option<Position>,
     wanted: Wanted,
 ) -> Result<FeedBatch, FeedError> {
+    // Acquire: whoever finds the wait ended also finds the blocks that were fetched.
+    if shared.awaits_earlier.load(Ordering::Acquire) && after < Some(shared.index.lock().begin()) {
+        return Err(FeedError::Fetching);
+    }
     if let Some(read) = shared.read_in_memory(after, &wanted) {
         return read;
     }

@@ -175,6 +175,12 @@ impl Feed {
         self.bytes_max.map(|_| (first, count))
     }
 
+    /// While this is set, a reader who wants changes before the first block gets [`FeedError::Fetching`].
+    pub fn set_awaits_earlier(&self, awaits: bool) {
+        // Release: pairs with the load of readers.
+        self.shared.awaits_earlier.store(awaits, Ordering::Release);
+    }
+
     /// Puts consecutive blocks, the newest first, before the first one. Returns whether they are kept. Blocks.
     pub fn add_earlier(&self, copies: Vec<BlockCopy>) -> io::Result<bool> {
         let (Some(last), Some(first)) = (copies.first(), copies.last()) else { return Ok(false) };

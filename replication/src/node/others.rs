@@ -76,19 +76,24 @@ impl Others {
     }
 
     /// A block of the change feed that `fits`. The member that has it is asked first the next time.
+    /// Fails if only a member that does not answer can have it.
     pub async fn feed_block(
         &mut self,
         number: u64,
         fits: impl Fn(&BlockCopy) -> bool,
-    ) -> Option<BlockCopy> {
-        for _ in 0..self.links.len() {
-            let answer = self.ask(&self.links.first()?.1, RemoteCall::FeedBlock(number)).await;
-            if let Some(copy) = answer.ok().and_then(BlockCopy::checked).filter(&fits) {
-                return Some(copy);
+    ) -> io::Result<Option<BlockCopy>> {
+        let mut none = Ok(None);
+        for (asked, (_, link)) in self.links.iter().enumerate() {
+            match self.ask(link, RemoteCall::FeedBlock(number)).await.map(BlockCopy::checked) {
+                Ok(Some(copy)) if fits(&copy) => {
+                    self.links.rotate_left(asked);
+                    return Ok(Some(copy));
+                }
+                Ok(_) => {}
+                Err(error) => none = Err(error),
             }
-            self.links.rotate_left(1);
         }
-        None
+        none
     }
 
     /// Downloads a member's snapshot as of `at_least` or later, for the start to install. Returns its head.

@@ -2,6 +2,7 @@
 //!
 //! **Invariant**: a node asks for a restart only if the start can replace what is damaged.
 
+mod earlier_feed;
 mod pace;
 
 use holdfast_snapshot::ArchiveSegment;
@@ -9,7 +10,6 @@ use holdfast_snapshot::ArchiveSegment;
 pub use self::pace::Pace;
 use super::others::Others;
 use super::{FatalError, Inner, Node};
-use crate::feed::BlockCopy;
 use crate::log::LogError;
 use crate::runtime::spawn_blocking;
 use crate::snapshots::SnapshotError;
@@ -144,7 +144,8 @@ impl Node {
             let mut others = self.others();
             let mut copies = Vec::new();
             for head in damaged.wanted() {
-                copies.extend(others.feed_block(head.number, |copy| copy.head == head).await);
+                let copy = others.feed_block(head.number, |copy| copy.head == head).await;
+                copies.extend(copy.ok().flatten());
             }
             let name = damaged.path.file_name().unwrap_or_default().display().to_string();
             let repaired =
@@ -152,29 +153,6 @@ impl Node {
             found.push(DamagedFile { name, is_repaired: repaired.unwrap_or(false) });
         }
         Ok(found)
-    }
-
-    /// A start drops the blocks before a damaged one, and a new node begins with those of a snapshot.
-    async fn fetch_earlier_feed(&self, pace: &mut Pace) -> Result<(), SnapshotError> {
-        let mut others = self.others();
-        loop {
-            pace.rest().await;
-            let _alone = self.0.repairing.lock().await;
-            let Some((first, count)) = self.0.snapshots.feed.lacking() else { return Ok(()) };
-            let mut copies: Vec<BlockCopy> = Vec::new();
-            for _ in 0..count {
-                let next = copies.last().map_or(&first, |copy| &copy.head);
-                let Some(copy) =
-                    others.feed_block(next.number - 1, |copy| copy.precedes(next)).await
-                else {
-                    break;
-                };
-                copies.push(copy);
-            }
-            if !self.blocking(|node| node.snapshots.feed.add_earlier(copies)).await?? {
-                return Ok(());
-            }
-        }
     }
 
     async fn is_archive_damaged(&self, pace: &mut Pace) -> Result<bool, SnapshotError> {

@@ -210,6 +210,7 @@ async fn open_on(options: Options) -> Result<Node, OpenError> {
         key_name: options.key_name,
     };
     let opened = Box::pin(assemble(parts, recovered)).await?;
+    opened.complete_feed();
     match cluster {
         Some(_) if has_autopilot => {
             if let Some(founders) = founders
@@ -239,13 +240,23 @@ fn begin(node: &Node, voters: BTreeMap<u64, String>) {
     let inner = &node.0;
     let fresh = join::Fresh { replica: inner.replica.clone(), voters };
     let alarm = inner.alarm.clone();
-    let task = inner.alarm.spawn("beginning", async move {
+    node.spawn("beginning", async move {
         if let Err(fatal) = fresh.begin().await {
             alarm.raise(fatal);
         }
     });
-    if let Some(tasks) = inner.tasks.lock().as_mut() {
-        tasks.others.push(task);
+}
+
+impl Node {
+    /// Runs a task until it ends or the node stops.
+    pub(super) fn spawn(
+        &self,
+        name: &'static str,
+        work: impl Future<Output = ()> + Send + 'static,
+    ) {
+        if let Some(tasks) = self.0.tasks.lock().as_mut() {
+            tasks.others.push(self.0.alarm.spawn(name, work));
+        }
     }
 }
 

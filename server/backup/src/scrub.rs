@@ -111,29 +111,29 @@ impl Scrubber {
                     .unwrap_or_else(|error| unchecked("uploads", &error)),
             );
         }
-        let scrubbed = report(found.clone());
+        let scrubbed = report(&found);
         self.left.lock().unwrap_or_else(PoisonError::into_inner).clone_from(&scrubbed.wrong);
         owners.node.restart_to_repair(&found).await;
         scrubbed
     }
 }
 
-fn report(found: Vec<DamagedFile>) -> Scrubbed {
+fn report(found: &[DamagedFile]) -> Scrubbed {
     let mut scrubbed = Scrubbed::default();
     for DamagedFile { name, is_repaired } in found {
-        if is_repaired {
+        if *is_repaired {
             tracing::warn!(
                 name,
                 "a damaged or missing file was replaced. Guests are not affected. Check the disk"
             );
-            scrubbed.repaired.push(name);
+            scrubbed.repaired.push(name.clone());
         } else {
             tracing::error!(
                 name,
                 "a damaged or missing file cannot be replaced: this node may not start again. Guests \
                  may get 503 here. Run `holdfast admin doctor`"
             );
-            scrubbed.wrong.push(name);
+            scrubbed.wrong.push(name.clone());
         }
     }
     metrics::counter!("holdfast_files_repaired_total").increment(scrubbed.repaired.len() as u64);

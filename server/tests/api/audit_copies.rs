@@ -72,6 +72,7 @@ async fn a_node_that_joined_by_a_snapshot_fetches_the_audit_before_it_answers() 
 
     // Its only source is down: it waits, and does not answer with a part.
     nodes.up.remove(&1).unwrap().kill();
+    damage(&nodes.data(2).join("log/feed/0"));
     damage(&nodes.data(2).join("log/audit"));
     problem(&second.send(&Request::get("/v1/admin/audit")).await.unwrap(), 503, "engine.behind");
     let server = nodes.up.get_mut(&2).unwrap();

@@ -76,11 +76,11 @@ impl Soak {
             .bytes("text/csv", rows);
         assert_eq!(partner.send(&import).await.unwrap().status, 202);
         let picture = url_of(&photo).trim_start_matches(&nodes.url(1)).to_owned();
-        // Without a position, a node begins with the oldest event that it has at the time.
         let first: Value = partner.get("/v1/events?limit=1").await.unwrap().json().unwrap();
         let events = format!("/v1/events?limit=2&after={}", first["next_after"].as_str().unwrap());
         let mut settled = Vec::new();
-        for path in [format!("/v1/bookings/{booking}"), picture, events] {
+        let oldest_events = "/v1/events?limit=3".to_owned();
+        for path in [format!("/v1/bookings/{booking}"), picture, events, oldest_events] {
             let reply = partner.get(&path).await.unwrap();
             assert_eq!(reply.status, 200, "{path}");
             settled.push((path, reply.body.to_vec()));
@@ -157,9 +157,7 @@ impl Soak {
         let mut has_all = true;
         for (path, body) in &self.settled {
             match self.readers[&node].get(path).await {
-                Ok(reply) if reply.status < 500 && reply.code() != "events.gone" => {
-                    assert_eq!(reply.body, *body, "{path}");
-                }
+                Ok(reply) if reply.status < 500 => assert_eq!(reply.body, *body, "{path}"),
                 _ => has_all = false,
             }
         }

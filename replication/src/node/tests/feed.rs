@@ -6,7 +6,7 @@ use holdfast_engine::Verb;
 use holdfast_engine::command::AddPartner;
 use holdfast_engine::ids::PartnerId;
 
-use super::cluster::Group;
+use super::cluster::{Group, until};
 use super::snapshots::{cut_behind, installed};
 use super::*;
 use crate::feed::{FeedError, Kind, Position, Wanted};
@@ -74,7 +74,7 @@ async fn the_feed_is_the_same_after_a_restart_and_when_rebuilt_from_a_snapshot()
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_node_that_joined_by_a_snapshot_serves_what_readers_have_not_confirmed() {
+async fn a_node_that_joined_by_a_snapshot_serves_what_readers_need_and_never_calls_the_rest_gone() {
     let mut group = Group::begin_with(|options| Options { log_kept: 0, ..options }).await;
     let leader = group.leader().await;
     // Long names fill some blocks.
@@ -95,6 +95,19 @@ async fn a_node_that_joined_by_a_snapshot_serves_what_readers_have_not_confirmed
     let address = group.addresses[&4].clone();
     group.change(leader, Change::AddLearner { node: 4, address }).await;
     installed(&mut group, 4).await;
+    let first = async |node: &Node, after| {
+        let batch = node.change_feed().after(after, Wanted::default()).await;
+        batch.map(|batch| batch.iter().next().map(|change| change.unwrap().position))
+    };
+    for after in [None, Some(Position::START)] {
+        let expected = first(&group.nodes[&leader], after).await;
+        until("the earlier changes are fetched", async || {
+            let found = first(&group.nodes[&4], after).await;
+            assert!(found == expected || found == Err(FeedError::Fetching), "{found:?}");
+            found.is_ok()
+        })
+        .await;
+    }
     let last = group.write(leader, add_partner(500)).await;
     group.applied_everywhere(last).await;
     let expected = changes(&group.nodes[&leader], confirmed).await.expect("kept");
@@ -102,10 +115,7 @@ async fn a_node_that_joined_by_a_snapshot_serves_what_readers_have_not_confirmed
         assert_eq!(changes(node, confirmed).await.expect("kept"), expected);
     }
     let joined = &group.nodes[&4];
-    let gone = changes(joined, Position::START).await;
-    let oldest = joined.change_feed().status().oldest;
-    assert_eq!(gone, Err(FeedError::Gone { oldest }));
-    assert!(oldest > Position::START && oldest <= confirmed);
+    assert!(changes(joined, Position::START).await.expect("kept").starts_with(&all));
     let readers = joined.change_feed().status().readers;
     assert_eq!(
         readers.iter().map(|it| (&*it.name, it.confirmed)).collect::<Vec<_>>(),

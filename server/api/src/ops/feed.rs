@@ -103,6 +103,9 @@ fn problem(error: FeedError) -> Problem {
             Problem::new(StatusCode::GONE, "feed.gone", Message::untranslated(detail))
                 .with("oldest", oldest.to_string())
         }
+        FeedError::Fetching => {
+            Problem::unavailable("engine.behind", Message::untranslated(error.to_string()), 1)
+        }
         FeedError::Closed => {
             Problem::unavailable("engine.stopping", Message::untranslated(error.to_string()), 1)
         }

@@ -32,8 +32,12 @@ use crate::{App, Error, clock, history};
 
 /// What a client is told if the feed cannot give it its events.
 fn feed_error(error: FeedError) -> Error {
-    if let FeedError::Gone { oldest } = error {
-        return EventError::Gone { oldest: oldest.to_string() }.into();
+    match error {
+        FeedError::Gone { oldest } => {
+            return EventError::Gone { oldest: oldest.to_string() }.into();
+        }
+        FeedError::Fetching => return EventError::Behind.into(),
+        _ => {}
     }
     tracing::error!(
         %error,

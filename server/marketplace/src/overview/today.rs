@@ -20,6 +20,8 @@ pub struct Counts {
     /// The feed still had all changes of the day.
     pub is_complete: bool,
     since: LogTimeMs,
+    /// Where the feed began at the first count.
+    oldest: Position,
     /// All changes up to it are counted.
     after: Position,
 }
@@ -31,12 +33,14 @@ impl Tally {
         // So that an admin finds a booking that was just made.
         feed.flushed().await?;
         let status = feed.status();
-        counted.take_if(|counts| counts.since != since);
+        // A new node fetches the earlier changes after its start.
+        counted.take_if(|counts| counts.since != since || status.oldest < counts.oldest);
         let counts = counted.get_or_insert_with(|| {
             let is_complete = status.oldest == Position::default()
                 || status.oldest_ms.is_some_and(|oldest| oldest < since.0);
             let after = feed.before_time(since.0);
-            Counts { holds: 0, bookings: 0, cancellations: 0, is_complete, since, after }
+            let oldest = status.oldest;
+            Counts { holds: 0, bookings: 0, cancellations: 0, is_complete, since, oldest, after }
         });
         while counts.after < status.newest {
             let batch = match feed.after(Some(counts.after), Wanted::default()).await {

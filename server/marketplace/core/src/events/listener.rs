@@ -93,7 +93,7 @@ impl Events {
         };
         if let Some(after) = resumed {
             match listener.resume(after).await {
-                Ok(()) | Err(FeedError::Gone { .. }) => {}
+                Ok(()) | Err(FeedError::Gone { .. } | FeedError::Fetching) => {}
                 Err(error) => return Err(feed_error(error)),
             }
         }

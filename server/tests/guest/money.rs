@@ -4,7 +4,7 @@
 //! A sequence is ten days of one hotel on a node of its own, and depends only on its seed.
 
 mod actions;
-mod books;
+pub mod books;
 mod cases;
 mod model;
 mod provider;
@@ -77,7 +77,7 @@ async fn random_sequences_keep_every_satang_in_one_place() {
 async fn sequence(seed: u64, postgres: &Postgres) -> BTreeSet<String> {
     let mut run = Box::pin(Run::start(seed)).await;
     let schema = format!("seed_{seed}");
-    let mut mirror = books::start_mirror(&run, postgres, &schema);
+    let mut mirror = books::start_mirror(&run.app, postgres, &schema);
     for day in 0..10 {
         if day < 6 {
             Box::pin(run.book_at_random()).await;

@@ -149,7 +149,8 @@ pub async fn unsubscribe(
 
 /// Ask for another verification mail
 ///
-/// Does nothing if you have verified it together with your credential.
+/// It goes to your new address if you have asked for one. Otherwise nothing is sent once you have verified
+/// your address together with your credential.
 #[utoipa::path(post, path = "/v1/auth/email/resend", request_body = Option<Empty>,
     responses((status = 202, body = Empty)))]
 pub async fn resend(

@@ -93,7 +93,7 @@ impl Privacy {
         let searched = self.search(turn, move |privacy| {
             let found = privacy.find(&person)?;
             if !force {
-                privacy.check(&planned, &spellings, &found)?;
+                privacy.check(&person, &spellings, &found)?;
                 if is_owed_refund || found.has_open_money {
                     return Err(AccountError::HasOpenMoney.into());
                 }
@@ -155,15 +155,14 @@ impl Privacy {
         person: &Person,
         owned: &[u128],
     ) -> Result<Vec<(Erasure, Traces)>, Error> {
-        let mut others: BTreeMap<u128, Vec<u128>> = BTreeMap::new();
-        if let Some(user) = person.user {
-            others
-                .extend(self.app.ownership(user)?.addresses.into_keys().map(|it| (it, Vec::new())));
-        }
+        let former = &person.ownership.addresses;
+        let mut others = BTreeMap::from_iter(former.keys().map(|it| (*it, Vec::new())));
         for (address, key) in self.unshared(&self.other_keys(person)?)? {
             others.entry(address).or_default().push(key);
         }
-        others.retain(|address, _| !owned.contains(address));
+        let mut others = Vec::from_iter(others.into_iter().filter(|(it, _)| !owned.contains(it)));
+        // A repetition after a failure finds bookings by the account's former addresses, so those go last.
+        others.sort_by_key(|(address, _)| former.contains_key(address));
         let steps = others.into_iter().map(|(address, keys)| Erasure {
             user: None,
             address,
@@ -189,7 +188,7 @@ impl Privacy {
 
     fn check(
         &self,
-        erasure: &Erasure,
+        person: &Person,
         spellings: &[u128],
         found: &PersonalRecords,
     ) -> Result<(), Error> {
@@ -199,12 +198,10 @@ impl Privacy {
         if found.has_open_stay || is_paying {
             return Err(AccountError::HasBookings.into());
         }
-        let is_verified = erasure
-            .user
-            .is_some_and(|id| self.identity.user(id).is_ok_and(|user| user.is_verified));
-        let is_proved =
-            erasure.user.is_some_and(|id| self.app.ownership(id).is_ok_and(|it| it.is_proved()));
-        let would_stay = match (erasure.owns_address || is_proved, is_verified) {
+        let is_verified =
+            person.user.is_some_and(|id| self.identity.user(id).is_ok_and(|user| user.is_verified));
+        let is_proved = !person.addresses.is_empty() || person.ownership.is_proved();
+        let would_stay = match (is_proved, is_verified) {
             (true, _) => false,
             // Its own bookings are erased, but those that others have made need the proof.
             (false, true) => self

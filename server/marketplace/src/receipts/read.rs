@@ -134,23 +134,13 @@ impl Receipts<'_> {
             .ok_or(Error::NotFound(Thing::Receipt))
     }
 
-    /// A receipt outlasts its booking in memory, and then belongs to the address under which it was issued.
+    /// May read the archive, as the receipt itself may.
     fn is_own_as_visitor(self, receipt: &Receipt) -> bool {
         let by = self.app.on_behalf_of(self.caller);
-        match self.app.reader().booking(receipt.booking) {
-            Some(booking) => by.owns_as_visitor(&booking),
-            None => receipt.buyer.as_ref().is_some_and(|buyer| {
-                by.own_ownership().is_some_and(|it| {
-                    it.includes_by_address(
-                        self.app,
-                        receipt.booking,
-                        receipt.owner,
-                        buyer,
-                        receipt.issued_ms,
-                    )
-                })
-            }),
-        }
+        let archived = || self.app.node().archived_blocking(receipt.booking).ok()?;
+        by.own_ownership().is_some()
+            && (self.app.reader().booking(receipt.booking).or_else(archived))
+                .is_some_and(|booking| by.owns_as_visitor(&booking))
     }
 
     /// `None` once the guest is erased.

@@ -4,6 +4,7 @@ use holdfast_api_types::principal::Principal;
 use holdfast_marketplace::privacy::Named;
 
 use super::*;
+use crate::guest::archive::wait_until_archived;
 use crate::guest::second_factor::code;
 use crate::guest::visitors::visitor;
 
@@ -135,5 +136,52 @@ async fn a_new_address_needs_the_password_and_its_mail_and_the_old_one_is_told()
     app.state.privacy.erase(&Principal::operator(), account, true).await.unwrap();
     assert!(!app.admin().get(&later.location()).await.expect(200).has("A Guest"));
     assert!(ann.get("/v1/bookings").await.has("A Guest"));
+    app.close().await;
+}
+
+async fn move_to(app: &TestNode, caller: &Caller, email: &str) {
+    let change = json!({"email": email, "password": PASSWORD});
+    caller.post_once("/v1/me/email", &change).await.expect(202);
+    prove(app, caller, email).await;
+    app.wait(1);
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_corrected_booking_belongs_to_whoever_had_the_address_at_the_correction() {
+    let app = TestNode::open().await;
+    let stay = night(&app.hotel("Sea", (1, 9), |_| {}).await, 1);
+    let former = proved(&app, ANN).await;
+    let (booker, typo) = (visitor(&app).await, guest("typo@example.com"));
+    let early = booker.books_with(&stay, &typo).await.expect(201);
+    let late = booker.books_with(&stay, &typo).await.expect(201);
+    booker.patch(&early.location(), &guest(ANN)).await.expect(200);
+    move_to(&app, &former, "new@example.com").await;
+    booker.patch(&late.location(), &guest(ANN)).await.expect(200);
+
+    let successor = proved(&app, ANN).await;
+    for (account, own, other) in [(&former, &early, &late), (&successor, &late, &early)] {
+        assert_eq!(account.get("/v1/bookings").await.ids(), [own.id()]);
+        let exported = account.get("/v1/me/export").await.expect(200);
+        assert!(exported.has(&own.id()) && !exported.has(&other.id()));
+    }
+    app.close().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_receipt_stays_with_its_booking_when_the_address_gets_another_owner() {
+    let app = TestNode::open().await;
+    let stay = app.hotel("Sea", (1, 9), |_| {}).await.hold("2027-01-12", "2027-01-13", 1);
+    let booked = visitor(&app).await.books_with(&stay, &guest(ANN)).await.expect(201);
+    let former = proved(&app, ANN).await;
+    move_to(&app, &former, "new@example.com").await;
+    let path = booked.location();
+    let buyer = json!({"buyer": {"name": "Ann", "address": "1 Beach Road"}});
+    let receipt = former.post_once(&format!("{path}/receipts"), &buyer).await.expect(201);
+    proved(&app, ANN).await;
+    wait_until_archived(&app, 36 * 24, &booked.id()).await;
+    for (email, status) in [("new@example.com", 200), (ANN, 404)] {
+        let account = app.device(app.sign_in(email, PASSWORD).await).caller;
+        account.get(&receipt.location()).await.expect(status);
+    }
     app.close().await;
 }

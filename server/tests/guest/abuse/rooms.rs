@@ -115,6 +115,20 @@ async fn another_click_on_reserve_leaves_one_hold_which_the_hotel_sees_and_relea
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_click_on_reserve_releases_what_an_interrupted_one_or_another_window_has_left() {
+    let app = TestNode::open_for_browsers(true).await;
+    let hotel = app.hotel("Sea", (1, 9), |_| {}).await;
+    let ann = proved(&app, ANN).await;
+    let mut browser = signed_in(&app, ANN).await;
+    let chosen = reserve(&mut browser, &hotel, 0, "1").await;
+    hold(&ann, &night(&hotel, 2)).await.expect(201);
+    assert_eq!(reserve(&mut browser, &hotel, 0, "1").await, chosen);
+    let held = app.partner("chain").get(&format!("/v1/hotels/{}/holds", hotel.id)).await;
+    assert_eq!(held.ids(), [chosen]);
+    app.close().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn only_a_visitors_own_unpaid_codes_keep_it_from_paying() {
     let payments =
         json!({"providers": ["promptpay"], "promptpay": {"id": "+66812345678", "minutes": 10}});

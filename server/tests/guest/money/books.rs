@@ -16,6 +16,7 @@ use tokio::task::JoinSet;
 
 use super::model::{Entry, Sums};
 use super::run::{Run, post, satang, sums_of};
+use crate::guest::test_node::TestNode;
 
 static DOORS: LazyLock<DoorNames> = LazyLock::new(DoorNames::new);
 
@@ -143,11 +144,11 @@ fn plain_text(mail: &str) -> String {
 }
 
 /// It follows the node until the set is shut down.
-pub fn start_mirror(run: &Run, postgres: &Postgres, schema: &str) -> JoinSet<()> {
+pub fn start_mirror(app: &TestNode, postgres: &Postgres, schema: &str) -> JoinSet<()> {
     let section =
         File { url: Some(postgres.url()), schema: Some(schema.to_owned()), ..File::default() };
     let settings = section.check(postgres.dir()).unwrap().unwrap();
-    let mirror = Mirror::new(run.app.state.node().clone(), settings, schema, &DOORS);
+    let mirror = Mirror::new(app.state.node().clone(), settings, schema, &DOORS);
     let mut running = JoinSet::new();
     running.spawn(mirror.run());
     running

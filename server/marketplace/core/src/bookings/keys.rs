@@ -3,11 +3,12 @@
 //! Receipts, stored answers and mails keep the key of their time. **Invariant:** a key is recorded
 //! before the booking gives it up, so an erasure finds it.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use holdfast_api_types::error::Error;
 use holdfast_api_types::error::account::check_room;
 use holdfast_engine::booking::{Booking, Sealed};
+use holdfast_engine::civil::LogTimeMs;
 use holdfast_engine::codec::{Decode, Encode};
 use holdfast_engine::ids::BookingId;
 
@@ -22,6 +23,8 @@ pub struct BookingKeys {
     pub former: Vec<(u128, u128)>,
     /// The keys that open nothing of this booking any more, although other guests may still need them.
     pub erased: BTreeSet<u128>,
+    /// When the last correction's address was entered, and the one before, which stays if that correction fails.
+    entered: BTreeMap<u128, LogTimeMs>,
 }
 
 impl Row for BookingKeys {
@@ -37,6 +40,12 @@ pub(super) const fn grant_id(booking: BookingId, address: u128) -> u128 {
 impl App {
     pub fn is_erased_for(&self, booking: BookingId, key: u128) -> bool {
         matches!(self.row::<BookingKeys>(booking), Ok(Some(keys)) if keys.erased.contains(&key))
+    }
+
+    /// When the booking got its present address.
+    pub(super) fn addressed_ms(&self, booking: &Booking) -> Result<LogTimeMs, Error> {
+        let keys = self.row::<BookingKeys>(booking.id)?.unwrap_or_default();
+        Ok(keys.entered.get(&booking.guest.guest).copied().unwrap_or(booking.created_ms))
     }
 
     /// Whether this part of a booking is not erased.
@@ -65,8 +74,10 @@ impl OnBehalfOf<'_> {
             if !keys.former.contains(&old) {
                 check_room(keys.former.len(), ADDRESSES_MAX)?;
                 keys.former.push(old);
-                transaction.put(booking.id, &keys);
             }
+            keys.entered.retain(|address, _| *address == old.0);
+            keys.entered.insert(new.guest, self.app.now_ms());
+            transaction.put(booking.id, &keys);
             let id = grant_id(booking.id, new.guest);
             if !booking.principal.is_guest()
                 || keys.former.first().is_some_and(|(first, _)| *first == new.guest)

@@ -6,7 +6,7 @@
 use std::collections::BTreeMap;
 
 use holdfast_api_types::error::Error;
-use holdfast_engine::booking::{Booking, Sealed};
+use holdfast_engine::booking::Booking;
 use holdfast_engine::catalogue::Hotel;
 use holdfast_engine::civil::LogTimeMs;
 use holdfast_engine::codec::{Decode, Encode};
@@ -97,41 +97,31 @@ impl Ownership {
         }
     }
 
-    /// Together they find all that it [includes](Self::includes).
+    /// Together they find all of the account's bookings that others have made.
     pub fn lookups(&self) -> impl Iterator<Item = Lookup> {
         let visitors = self.holds.iter().map(|(_, visitor)| Lookup::principal(*visitor));
         self.addresses.keys().copied().map(Lookup::address).chain(visitors)
     }
 
-    pub fn includes(&self, app: &App, booking: &Booking) -> bool {
+    /// Whether the account may act on the booking as its visitor.
+    pub(super) fn includes(&self, app: &App, booking: &Booking) -> bool {
+        self.has_paid_for(booking)
+            || (self.is_addressee(app, booking)
+                && app.visitor_for(booking.guest.guest, booking.id, booking.principal).is_some())
+    }
+
+    /// Whether the account has signed in between the booking's hold and its payment.
+    pub fn has_paid_for(&self, booking: &Booking) -> bool {
         self.holds.contains(&(booking.terms.id, booking.principal))
-            || self.includes_by_address(
-                app,
-                booking.id,
-                booking.principal,
-                &booking.guest,
-                booking.created_ms,
-            )
     }
 
-    /// For a booking, or for one of its receipts.
-    pub fn includes_by_address(
-        &self,
-        app: &App,
-        id: BookingId,
-        booker: Booker,
-        sealed: &Sealed,
-        made_ms: LogTimeMs,
-    ) -> bool {
-        self.had(sealed.guest, made_ms)
-            && app.visitor_for(sealed.guest, id, booker).is_some()
-            && app.has_key(id, sealed)
-    }
-
-    /// Whether what was made for this address at that time is the account's.
-    pub fn had(&self, address: u128, at: LogTimeMs) -> bool {
-        self.addresses.get(&address).is_some_and(|until| at <= *until)
-            && self.inherited.get(&address).is_none_or(|since| *since < at)
+    /// Whether the booking's address was the account's when the booking got it, and is not erased.
+    pub fn is_addressee(&self, app: &App, booking: &Booking) -> bool {
+        let address = booking.guest.guest;
+        let Some(until) = self.addresses.get(&address) else { return false };
+        let since = self.inherited.get(&address);
+        app.addressed_ms(booking).is_ok_and(|at| at <= *until && since < Some(&at))
+            && app.has_key(booking.id, &booking.guest)
     }
 }
 

@@ -72,6 +72,8 @@ pub const HOLD_EXTENSIONS_MAX: u8 = 2;
 pub const PAYMENT_MS_MAX: u64 = 2 * 60 * 1_000;
 /// Longest time for which a hold waits for a bank transfer, in seconds.
 pub const TRANSFER_WINDOW_S_MAX: u32 = 60 * 60;
+/// The same after the guest has said that the money is sent, in seconds.
+pub const CLAIM_WINDOW_S_MAX: u32 = 24 * 60 * 60;
 /// Steps in the ledger of one booking: its capture, charges, refunds and disputes.
 pub const PAYMENT_STEPS_MAX: usize = 128;
 /// Where a deployment limits a guest's share of a cell: one guest may hold one in this many of the

@@ -64,6 +64,8 @@ pub enum Feature {
     NetworkQuota,
     /// Sessions know their access token, second factors have recovery codes, and changes of access are mailed.
     AccountSecurity,
+    /// Hotels are told of PromptPay codes, a guest's claim to have paid keeps the rooms, and guests pay at the hotel.
+    PaymentClaims,
 }
 
 impl Feature {
@@ -95,7 +97,8 @@ impl Feature {
             | Self::PackedFiles
             | Self::KeyFingerprint
             | Self::NetworkQuota
-            | Self::AccountSecurity => Rules(3),
+            | Self::AccountSecurity
+            | Self::PaymentClaims => Rules(3),
         }
     }
 }

@@ -14,11 +14,12 @@ use crate::command::{Confirm, Steps, Stop};
 use crate::event::Event;
 use crate::hold::{Hold, Status};
 use crate::ids::{BookingId, HoldId};
-use crate::limits::{PAYMENT_STEPS_MAX, TRANSFER_WINDOW_S_MAX};
+use crate::limits::{CLAIM_WINDOW_S_MAX, PAYMENT_STEPS_MAX, TRANSFER_WINDOW_S_MAX};
 use crate::outcome::Outcome;
 use crate::refusal::Code;
 use crate::rules::Feature;
 use crate::state::Writer;
+use crate::stored;
 
 /// The server has checked permissions. The tags are part of the log's format: append only.
 #[derive(Debug, Clone, PartialEq, Eq, Encode, Decode)]
@@ -156,24 +157,30 @@ fn write(writer: &mut Writer, before: &Booking, change: impl FnOnce(&mut Ledger)
 }
 
 /// The payment in flight is a bank transfer: its hold waits longer than for a card.
-#[derive(Debug, Clone, PartialEq, Eq, Encode, Decode)]
+#[derive(Debug, Clone, PartialEq, Eq)]
 pub struct AwaitTransfer {
     pub hold: HoldId,
     pub intent: u128,
-    /// From now on, 1 to 3,600.
+    /// From now on, 1 to 3,600, or to 86,400 for a claim.
     pub window_s: u32,
     /// The guest, whose data the server keeps until the money arrives.
     pub guest: u128,
     /// The guest's key, in case the state does not have it yet.
     pub guest_key: Option<WrappedKey>,
+    /// The guest says that the money is sent. Needs [`Feature::PaymentClaims`].
+    pub is_claimed: bool,
 }
+
+stored!(AwaitTransfer { hold, intent, window_s, guest } tagged { 1 => is_claimed } { guest_key });
 
 impl Steps for AwaitTransfer {
     type Valid = Hold;
 
     /// Refusals in order: malformed, not found, this payment is not in flight.
     fn validate(&self, writer: &Writer) -> Result<Hold, Stop> {
-        if !(1..=TRANSFER_WINDOW_S_MAX).contains(&self.window_s)
+        let longest_s = if self.is_claimed { CLAIM_WINDOW_S_MAX } else { TRANSFER_WINDOW_S_MAX };
+        if !(1..=longest_s).contains(&self.window_s)
+            || (self.is_claimed && !writer.shared.has(Feature::PaymentClaims))
             || !self.guest_key.as_ref().is_none_or(fits_wrapped)
         {
             return Err(Code::Malformed.into());

@@ -113,7 +113,7 @@ impl Both {
         self.apply(0)?;
         let mut held = 0;
         for _ in 0..=self.model.waiting.len() {
-            self.world.now += 3 * crate::world::HOUR;
+            self.world.now += 25 * crate::world::HOUR;
             self.world.sweep();
             self.model.begin(self.world.now.0);
             self.compare()?;

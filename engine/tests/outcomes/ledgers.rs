@@ -31,7 +31,8 @@ pub(super) fn add(world: &mut World, id: BookingId, step: Step) -> Outcome {
 }
 
 fn wait(hold: HoldId, intent: u128, window_s: u32) -> Verb {
-    pay(Pay::Await(AwaitTransfer { hold, intent, window_s, guest: 7, guest_key: None }))
+    let (guest, guest_key) = (7, None);
+    pay(Pay::Await(AwaitTransfer { hold, intent, window_s, guest, guest_key, is_claimed: false }))
 }
 
 fn arrival(world: &mut World, hold: HoldId) -> Verb {

@@ -12,7 +12,9 @@ use crate::world::answer::Answer;
 
 impl Model {
     pub(super) fn await_transfer(&mut self, verb: &AwaitTransfer) -> Answer {
-        if !(1..=3_600).contains(&verb.window_s) {
+        let hours = if verb.is_claimed { 24 } else { 1 };
+        if !(1..=hours * 3_600).contains(&verb.window_s) || (verb.is_claimed && !self.has_rules(3))
+        {
             return Code::Malformed.into();
         }
         if !self.has_room_for_guest(verb.guest) {

@@ -12,7 +12,7 @@ use holdfast_engine::command::{
     Release, Transact, Undo,
 };
 use holdfast_engine::ids::{BookingId, HoldId, WaitId};
-use holdfast_engine::limits::TRANSFER_WINDOW_S_MAX;
+use holdfast_engine::limits::{CLAIM_WINDOW_S_MAX, TRANSFER_WINDOW_S_MAX};
 use holdfast_engine::money::Amount;
 use holdfast_engine::registry::{Key, Value};
 use holdfast_engine::{Feature, Outcome, Verb};
@@ -138,8 +138,10 @@ impl Client {
 
     /// Returns whether the hold now waits for a transfer, for longer than a run lasts.
     async fn await_transfer(&mut self, hold: HoldId, intent: u128) -> bool {
-        let window_s = TRANSFER_WINDOW_S_MAX;
-        let wait = AwaitTransfer { hold, intent, window_s, guest: GUEST, guest_key: None };
+        let is_claimed = self.has_room_rules() && self.dice.one_in(2);
+        let window_s = if is_claimed { CLAIM_WINDOW_S_MAX } else { TRANSFER_WINDOW_S_MAX };
+        let wait =
+            AwaitTransfer { hold, intent, window_s, guest: GUEST, guest_key: None, is_claimed };
         let verb = self.transaction(Pay::Await(wait));
         let ended = self.send(verb).await;
         matches!(ended.outcome(), Some(Outcome::HoldChanged(_)))

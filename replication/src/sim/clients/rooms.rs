@@ -1,11 +1,11 @@
 //! The requests of a guest that need numbered rooms. They replace plainer requests, and have random
 //! numbers of their own.
 
-use holdfast_engine::Feature;
 use holdfast_engine::command::{Hold, HoldLine};
-use holdfast_engine::hold::{Sale, Terms};
+use holdfast_engine::hold::{Sale, Strictness, Terms};
 use holdfast_engine::money::Amount;
 use holdfast_engine::stay::{Move, RoomChange, StayRequest};
+use holdfast_engine::{Feature, Principal};
 
 use super::Client;
 use crate::sim::dice::Dice;
@@ -26,13 +26,17 @@ impl Client {
         self.has_room_rules().then(|| Dice::new(world().seed, purpose))
     }
 
-    /// Sometimes agrees the price, and overrides restrictions.
+    /// Sometimes agrees the price and overrides restrictions, or holds for a guest under the strict quota.
     pub(super) fn with_exceptions(&self, mut request: Hold) -> Hold {
-        if self.room_dice(&request).is_some_and(|mut dice| dice.one_in(8)) {
+        let Some(mut dice) = self.room_dice(&request) else { return request };
+        if dice.one_in(8) {
             request.sale = Some(Box::new(Sale { overrides: true, ..Sale::default() }));
             for line in &mut request.lines {
                 line.agreed_total = Some(AGREED_TOTAL);
             }
+        } else if dice.one_in(8) {
+            request.principal = Principal::Guest(request.id.0);
+            request.strictness = Strictness::Network(1);
         }
         request
     }

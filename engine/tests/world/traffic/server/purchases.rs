@@ -48,10 +48,24 @@ impl ServerTraffic {
             revive: false,
         };
         let (guest, key) = some_guest(dice);
+        let intent = if dice.one_in(12) { 1 } else { intent };
+        let (window_s, is_claimed) = dice.of(&[
+            (900, false),
+            (900, false),
+            (900, false),
+            (3_600, false),
+            (86_400, true),
+            (60, false),
+            (1, false),
+            (86_401, true),
+            (0, false),
+            (3_601, false),
+        ]);
         let wait = Pay::Await(AwaitTransfer {
             hold,
-            intent: if dice.one_in(12) { 1 } else { intent },
-            window_s: dice.of(&[900, 900, 900, 3_600, 3_600, 60, 1, 1, 0, 3_601]),
+            intent,
+            window_s,
+            is_claimed,
             guest,
             guest_key: Some(key),
         });

@@ -7,6 +7,7 @@ mod admin;
 mod config;
 mod demo;
 mod health;
+mod init;
 pub mod manual;
 mod output;
 mod progress;
@@ -46,6 +47,8 @@ struct Cli {
 
 #[derive(Debug, Subcommand)]
 enum Subcommands {
+    /// Write a configuration for real guests; asks for what the flags leave out
+    Init(init::Args),
     /// Run a node until it is stopped
     Serve(Serve),
     /// Run a node with realistic demo data, and print commands to try
@@ -123,6 +126,7 @@ pub fn main() -> ExitCode {
 /// `Ok(false)` when the command ran and its answer is no.
 fn run(command: Subcommands) -> anyhow::Result<bool> {
     match command {
+        Subcommands::Init(args) => init::run(args).map(|()| true),
         Subcommands::Serve(args) => {
             let mut config =
                 Config::of_process(environment::file(args.config).as_deref(), &args.flags)?;

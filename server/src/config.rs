@@ -134,6 +134,8 @@ pub struct Config {
     pub holds_back_additions: bool,
     /// In a file: `identity.require_second_factor`.
     pub second_factor: Vec<AccountRole>,
+    /// In a file: `identity.first_admin`.
+    pub first_admin: Option<String>,
     /// The values to which the leader raises capacities. In a file: `[capacity]`.
     pub capacities: Vec<(Capacity, u32)>,
     /// `None`: there are no pages. In a file: `[pages]`.
@@ -340,6 +342,7 @@ impl Config {
             transport: file.ops.check(file.http.check(beside)?, ops, beside)?,
             limits: file.limits,
             second_factor: file.identity.require_second_factor.clone(),
+            first_admin: file.identity.first_admin.clone(),
             oidc: file.identity.check()?,
             horizon_nights: file.horizon_nights,
             cell_share: file.quota.cell_share,

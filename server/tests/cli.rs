@@ -3,6 +3,7 @@
 mod config;
 mod damage;
 mod examples;
+mod init;
 mod operating;
 mod production;
 mod remote;

@@ -2,6 +2,7 @@
 //!
 //! `./dev ci` puts nginx, HAProxy and Prometheus on the `PATH`.
 
+mod going_live;
 mod guests;
 mod install;
 mod monitoring;

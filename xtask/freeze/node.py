@@ -18,6 +18,7 @@ ops = "127.0.0.1:0"
 limits.per_principal = 0
 limits.per_partner = 0
 limits.per_address = 0
+identity.first_admin = "first-admin@example.com"
 """
 
 

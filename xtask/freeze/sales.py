@@ -1,6 +1,8 @@
 """The scenario's holds, bookings, payments and receipts."""
 
-from hotels import RATE_PLAN, Hotel, night, text
+from base64 import b64encode
+
+from hotels import RATE_PLAN, Hotel, grey_png, night, text
 from node import until
 from recording import Caller, Json, id_of
 
@@ -114,6 +116,10 @@ def payments(hotel: Hotel, guest: Caller) -> None:
     book(guest, hotel.stay(17), payment={"method": "stripe", "token": "pm_card_visa"})
     paid, abandoned, _ = (book(guest, hotel.stay(17), payment={"method": "promptpay"}) for _ in range(3))
     guest.delete(abandoned)
+    _, rejected = claimed = [book(guest, hotel.stay(17), payment={"method": "promptpay"}) for _ in range(2)]
+    for code in claimed:
+        guest.post(f"{code}/payment/claim", {"slip": b64encode(grey_png(7)).decode()})
+    owner.post(f"{rejected}/payment/reject")
     owner.post(f"{paid}/payment/confirm", repeat=True)
     guest.delete(paid)
     owner.post(f"{paid}/payment/refunded", baht(500))

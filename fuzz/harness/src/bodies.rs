@@ -30,6 +30,7 @@ use holdfast_api_types::moderation::{ApprovalBody, ReturnBody};
 use holdfast_api_types::organisation::{
     AcceptBody, InvitationBody, MemberBody, PartnerBody, TransferBody, partner_id,
 };
+use holdfast_api_types::payment::claim::ClaimBody;
 use holdfast_api_types::payment::{AmountBody, CorrectionBody, PaymentSettings, ReversalBody};
 use holdfast_api_types::photo::{PhotoBody, PhotoPatch};
 use holdfast_api_types::problem::{Problem, codes};
@@ -112,6 +113,7 @@ fn read(name: &[u8], body: &[u8]) -> Result<bool, Problem> {
         b"CorrectionBody" => _ = parse::<CorrectionBody>(body)?.check()?,
         b"NoShowBody" => _ = parse::<NoShowBody>(body)?.check()?,
         b"ReversalBody" => _ = parse::<ReversalBody>(body)?.check()?,
+        b"ClaimBody" => _ = parse::<ClaimBody>(body)?.check()?,
         b"PaymentSettings" => _ = parse::<PaymentSettings>(body)?.check()?,
         b"ApprovalBody" => _ = parse::<ApprovalBody>(body)?,
         b"AvailabilityBody" => _ = parse::<AvailabilityBody>(body)?.check()?,

@@ -185,3 +185,6 @@ pub const STREET_ADDRESS_GRAPHEMES_MAX: usize = 300;
 
 /// Names for the rooms of one booking.
 pub const ROOM_GUESTS_MAX: usize = 50;
+
+/// Bytes of the file of a bank's slip.
+pub const SLIP_BYTES_MAX: usize = 3_000_000;

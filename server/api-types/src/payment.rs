@@ -1,6 +1,7 @@
 //! A booking's payment, what hotels report about money, and their payment settings
 //! (docs/guides/payments.md).
 
+pub mod claim;
 pub mod payee;
 
 use holdfast_engine::booking::AT_HOTEL;
@@ -11,6 +12,7 @@ use qrcode::{EcLevel, QrCode};
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
+use self::claim::ClaimView;
 use self::payee::Payee;
 use crate::cause::draft::StatedAmount;
 use crate::cause::{Sum, check_reason};
@@ -24,8 +26,8 @@ use crate::problem::Problem;
 #[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct PaymentBody {
-    /// A deployment may have only some of them. `at_hotel` is for hotels and admins: it takes no
-    /// token and no deposit.
+    /// A deployment may have only some of them. `at_hotel` takes no token and no deposit. It is for
+    /// hotels and admins, and for guests where a hold's payment methods accept it.
     #[schema(value_type = PaymentMethod, example = "mock")]
     pub method: String,
     /// For `stripe`, the id of a PaymentMethod. For `mock`: `tok_ok`, `tok_declined`, `tok_timeout`,
@@ -77,7 +79,7 @@ pub struct PaymentOption {
 }
 
 /// Whether a method can pay for a stay. `needs_card`: nothing is due at booking, so only a card
-/// guarantees the stay. `not_taken`: not by this hotel, or not in its currency.
+/// guarantees the stay, or for `at_hotel` an account with a verified address. `not_taken`: not by this hotel, or not in its currency.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, ToSchema)]
 #[schema(as = PaymentAcceptance)]
 #[serde(rename_all = "snake_case")]
@@ -189,6 +191,9 @@ pub struct PaymentView {
     /// The same code as an SVG document.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub qr_svg: Option<String>,
+    /// The guest has said that the transfer is made. Absent once money has arrived.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub claim: Option<ClaimView>,
 }
 
 /// One movement of money, or a correction.
@@ -319,10 +324,22 @@ pub struct PaymentSettings {
     /// the guest pays the rest at the hotel.
     #[schema(maximum = 365)]
     pub balance_days: Option<u16>,
+    /// Whether guests with a verified address can book a plan without a deposit, and pay at the
+    /// hotel. Without it, the setting stays as it is.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub pay_at_hotel: Option<bool>,
+}
+
+/// Checked [`PaymentSettings`].
+#[derive(Debug, Clone)]
+pub struct PaymentSettingsDraft {
+    pub promptpay: Option<Payee>,
+    pub balance_days: Option<u16>,
+    pub pay_at_hotel: Option<bool>,
 }
 
 impl PaymentSettings {
-    pub fn check(&self) -> Result<(Option<Payee>, Option<u16>), Problem> {
+    pub fn check(&self) -> Result<PaymentSettingsDraft, Problem> {
         Check::one(|check| {
             let payee = self.promptpay.as_ref().map(|text| text.parse());
             if matches!(payee, Some(Err(_))) {
@@ -331,7 +348,11 @@ impl PaymentSettings {
                 check.fault("/promptpay", "payment.payee_invalid", detail);
             }
             let days = |days| check.range("/balance_days", days, 0..=BALANCE_DAYS_MAX);
-            (payee.and_then(Result::ok), self.balance_days.map(days))
+            PaymentSettingsDraft {
+                promptpay: payee.and_then(Result::ok),
+                balance_days: self.balance_days.map(days),
+                pay_at_hotel: self.pay_at_hotel,
+            }
         })
     }
 }
@@ -344,6 +365,8 @@ pub struct PaymentSettingsView {
     /// Days before check-in on which the rest after a deposit is charged; `null`: it is paid at the
     /// hotel.
     pub balance_days: Option<u16>,
+    /// Whether guests with a verified address can book a plan without a deposit, and pay at the hotel.
+    pub pay_at_hotel: bool,
     pub version: u32,
 }
 
@@ -360,6 +383,10 @@ pub struct OpenPayment {
     pub awaited: Option<Money>,
     /// The end of that code's window.
     pub expires_at: Option<String>,
+    /// When the guest said that the code is paid, if the hotel has not answered.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(format = DateTime)]
+    pub claimed_at: Option<String>,
     /// What has to be returned by hand.
     pub to_refund: Money,
     /// What the guest owes and no card will pay: after a declined charge, a change, a cancellation,

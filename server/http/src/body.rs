@@ -40,15 +40,17 @@ impl<T: DeserializeOwned, S: Send + Sync> FromRequest<S> for Json<T> {
 
 /// An optional JSON body of type `T`.
 #[derive(Debug)]
-pub struct MaybeJson<T>(pub Option<T>);
+pub struct MaybeJson<T, const BYTES_MAX: usize = BODY_BYTES_MAX>(pub Option<T>);
 
-impl<T: DeserializeOwned, S: Send + Sync> FromRequest<S> for MaybeJson<T> {
+impl<T: DeserializeOwned, S: Send + Sync, const BYTES_MAX: usize> FromRequest<S>
+    for MaybeJson<T, BYTES_MAX>
+{
     type Rejection = Problem;
 
     async fn from_request(request: Request, _state: &S) -> Result<Self, Problem> {
         let json = expect_json(request.headers());
         refuse_encoding(request.headers())?;
-        let bytes = read(request).await?;
+        let bytes = read_up_to(request, BYTES_MAX).await?;
         if bytes.is_empty() {
             return Ok(Self(None));
         }

@@ -12,6 +12,7 @@ pub mod api_keys;
 mod assignments;
 mod authenticate;
 mod erasure;
+mod first_admin;
 pub mod limits;
 mod lists;
 mod lockout;

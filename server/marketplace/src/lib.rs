@@ -19,6 +19,7 @@ pub mod publishing;
 pub mod receipts;
 pub mod reports;
 pub mod saved_searches;
+mod slips;
 pub mod webhooks;
 
 use std::ops::Deref;

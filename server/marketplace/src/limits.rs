@@ -22,3 +22,12 @@ pub const MAILS_WAITING_MAX: usize = 1_000_000;
 
 /// Bookings in one file for spreadsheets.
 pub const SHEET_BOOKINGS_MAX: usize = 50_000;
+
+/// Pixels of the longer side of a slip as it is kept.
+pub const SLIP_SIDE: u32 = 1_280;
+
+/// Bytes of a slip as it is kept.
+pub const SLIP_STORED_BYTES_MAX: usize = 64 * 1_024;
+
+/// Files that can be sent in an hour as the slip of one code.
+pub const SLIPS_PER_HOUR_MAX: u16 = 10;

@@ -29,6 +29,7 @@ mod smtp;
 mod stays;
 mod steps;
 pub mod tls;
+mod transfers;
 pub mod words;
 
 use std::path::{Path, PathBuf};

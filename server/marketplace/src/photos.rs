@@ -90,6 +90,14 @@ impl Media {
         }
     }
 
+    /// Runs work on a picture in turn with the photos, which bounds its memory.
+    pub(crate) async fn decode<T: Send + 'static>(
+        &self,
+        work: impl FnOnce() -> T + Send + 'static,
+    ) -> Result<T, Error> {
+        self.decoding.run(work).await
+    }
+
     /// Keeps files for the cluster.
     pub fn files_job(self: Arc<Self>) -> Job {
         Job::on_every_node("photo_files", async move {

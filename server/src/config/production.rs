@@ -41,7 +41,7 @@ impl fmt::Display for Finding {
 pub fn review(layers: &Layers) -> Result<Vec<Finding>, Error> {
     let config = layers.check()?;
     let mut review = Review { settings: layers.effective(), findings: Vec::new() };
-    review.payments();
+    review.payments(&config);
     review.durability(&config);
     review.cluster(&config);
     review.public_listener(&config);
@@ -74,7 +74,17 @@ impl Review {
         items.into_iter().flatten().filter_map(Value::as_str).collect()
     }
 
-    fn payments(&mut self) {
+    fn payments(&mut self, config: &Config) {
+        let has_payee = self.settings.iter().any(|it| it.key == "payments.promptpay.id");
+        if self.list("payments.providers") == ["promptpay"] && !has_payee {
+            let level = if config.limits.strict { Level::Unsafe } else { Level::Note };
+            self.findings.push(Finding {
+                level,
+                key: "payments.promptpay.id",
+                harm: "No guest can pay at a hotel that has not entered its own PromptPay number.",
+                remedy: "Name who is paid for such hotels.",
+            });
+        }
         if self.list("payments.providers").contains(&"mock") {
             self.fail(
                 "payments.providers",
@@ -116,11 +126,11 @@ impl Review {
 
     fn cluster(&mut self, config: &Config) {
         let Some(cluster) = &config.cluster else {
-            self.fail(
+            self.note(
                 "cluster",
                 "The node is standalone: nobody can book while it is down, and its disk has the \
                  only copy of the newest bookings.",
-                "Run a cluster of three or five voters.",
+                "Run a cluster of three or five voters when an outage costs more than two machines.",
             );
             return;
         };

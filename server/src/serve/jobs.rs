@@ -65,6 +65,9 @@ impl Jobs {
         let services = state.clone();
         let upkeep = async move { services.accounts.keep_up().await };
         runner.spawn(Job::on_every_node("identity", upkeep));
+        if let Some(email) = config.first_admin.clone().filter(|_| config.oidc.is_none()) {
+            runner.spawn(state.accounts.clone().first_admin_job(email));
+        }
         // Not at low priority: writes wait while it reopens the log.
         let purge = state.privacy.clone().keep_purging(config.purge_within);
         runner.spawn(Job::on_every_node("purge", purge));

@@ -19,6 +19,7 @@ pub fn safe_configuration(cluster: &Path) -> String {
          ops.address = '0.0.0.0:9090'
          pages.url = 'https://hotels.test'
          payments.providers = ['promptpay']
+         payments.promptpay.id = '+66812345678'
          mail.from = 'no-reply@hotels.test'
          mail.smtp = 'smtp://mail.test'
          backup.to = 's3://bucket/prefix'
@@ -58,10 +59,7 @@ fn unsafe_keys(dir: &Path, configuration: &str) -> Vec<String> {
 fn the_defaults_are_unsafe_for_production() {
     let dir = tempfile::tempdir().unwrap();
     let keys = unsafe_keys(dir.path(), "").join(" ");
-    assert_eq!(
-        keys,
-        "payments.providers backup.to cluster http.trusted_proxies pages.url mail.smtp"
-    );
+    assert_eq!(keys, "payments.providers backup.to http.trusted_proxies pages.url mail.smtp");
     let said = text(&check(dir.path(), "", &[]).stdout);
     assert!(said.starts_with("unsafe: payments.providers\n"), "{said}");
     assert!(said.contains("anybody can book without paying"), "{said}");
@@ -96,7 +94,7 @@ fn a_usual_set_up_passes_and_each_unsafe_value_fails_with_its_key() {
     assert_eq!(passed.status.code(), Some(0), "{}", text(&passed.stderr));
     assert!(text(&passed.stdout).starts_with("note: ops.address\n"), "{}", text(&passed.stdout));
 
-    let stripe = "['stripe']\npayments.stripe.secret_key = 'sk_test_a'\n\
+    let stripe = "['promptpay', 'stripe']\npayments.stripe.secret_key = 'sk_test_a'\n\
                   payments.stripe.webhook_secret = 'whsec_a'";
     let seeds = "cluster.autopilot = true\ncluster.address = 'a.test:1'\n\
                  cluster.seeds = ['a.test:1']";

@@ -96,6 +96,7 @@ AWAITED = [
     ("post", "/v1/holds", {"check_in": day(40), "check_out": day(42)}),
     ("post", "/v1/bookings", {"payment": {"method": "promptpay"}}),
 ]
+CLAIMED = [*AWAITED, ("post", "/v1/bookings/{id}/payment/claim", {})]
 TRANSFERRED = [*AWAITED, ("post", "/v1/bookings/{id}/payment/confirm", {})]
 OWING = [*TRANSFERRED, ("patch", "/v1/bookings/{id}", {"check_out": day(43)})]
 BLOCKED = [*LIVE, ("post", "/v1/hotels/{id}/blocks", {})]
@@ -135,6 +136,9 @@ BEFORE = {
     "post /v1/bookings/{id}/check-out": STAYING,
     "post /v1/bookings/{id}/no-show": EXPECTED,
     "post /v1/bookings/{id}/payment/confirm": AWAITED,
+    "post /v1/bookings/{id}/payment/claim": AWAITED,
+    "post /v1/bookings/{id}/payment/reject": CLAIMED,
+    "get /v1/bookings/{id}/payment/slip": CLAIMED,
     "post /v1/bookings/{id}/payment/received": OWING,
     "post /v1/bookings/{id}/payment/write-off": OWING,
     "post /v1/bookings/{id}/payment/steps": [*OWING, ("post", "/v1/bookings/{id}/payment/received", {})],

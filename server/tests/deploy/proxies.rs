@@ -34,14 +34,19 @@ async fn behind_haproxy_streams_flow_and_restarts_fail_no_request() {
 }
 
 fn nginx(nodes: &Nodes, address: SocketAddr, dir: &Path) -> Running {
+    nginx_with(format!("listen {address}"), [1, 2, 3].map(|node| public(nodes, node)), dir)
+}
+
+/// The shipped configuration with this directive, in front of these addresses.
+pub fn nginx_with(listen: String, nodes: [String; 3], dir: &Path) -> Running {
     let paths = ["client_body", "proxy", "fastcgi", "uwsgi", "scgi"];
     let paths = paths.map(|name| format!("{name}_temp_path {name};")).concat();
     let mut changes = vec![
-        ("listen 80".into(), format!("listen {address}")),
+        ("listen 80".into(), listen),
         ("/run/".into(), String::new()),
         ("http {".into(), format!("http {{ {paths}")),
     ];
-    changes.extend((1..=3).map(|node| (format!("10.0.0.{node}:8080"), public(nodes, node))));
+    changes.extend((1..=3).map(|node| format!("10.0.0.{node}:8080")).zip(nodes));
     fs::write(dir.join("nginx.conf"), adapted("proxy/nginx.conf", &changes)).unwrap();
     let words = ["-e", "stderr", "-c", "nginx.conf", "-g", "daemon off; master_process off;", "-p"];
     // It logs every attempt at a node that is down.

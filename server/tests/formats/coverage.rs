@@ -32,10 +32,13 @@ const UNRELEASED: &[&str] = &[
     "Table::AddressesGivenUp",
     "Table::BookingKeys",
     "Table::EndedVisits",
+    "Table::FirstAdmin",
     "Table::GrantSalts",
     "Table::Grants",
     "Table::KeyFingerprint",
     "Table::Ownerships",
+    "Table::RejectedClaimants",
+    "Table::Slips",
 ];
 
 /// The kinds that the scenario cannot put into a backup's log.

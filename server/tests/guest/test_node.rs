@@ -146,6 +146,17 @@ impl TestNode {
         .await
     }
 
+    /// The same with pages, and with all mails as readable files.
+    pub async fn open_paying_with_pages(payments: Value) -> Self {
+        let section: holdfast_marketplace::payments::settings::File =
+            serde_json::from_value(payments).unwrap();
+        let paying = section.check().unwrap();
+        let payments = paying.open();
+        let mail = serde_json::from_value(json!({"from": "desk@example.com"})).unwrap();
+        let site = Some(DEMO_SITE);
+        Self::open_under(Quota::default(), |_| payments, Some(mail), Some(paying), true, site).await
+    }
+
     /// The same with the test's own providers.
     pub async fn open_paying_with(payments: Payments, mail: Value) -> Self {
         let mail = serde_json::from_value(mail).unwrap();

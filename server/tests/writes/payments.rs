@@ -1,9 +1,12 @@
 //! The requests of `cases` about payments.
 
+use base64::Engine as _;
+use base64::engine::general_purpose::STANDARD;
 use holdfast_server::client::Request;
 use http::Method;
 use serde_json::json;
 
+use crate::api::photos::files::jpeg;
 use crate::writes::cases::{Case, unknown};
 use crate::writes::test_cluster::Who;
 use crate::writes::world::{World, booking_body, partner};
@@ -28,8 +31,18 @@ pub async fn of_payments(world: &World<'_>, operation: &str, guest: &Who) -> Cas
     // Step 0 is the transfer that the hotel confirms.
     let path = operation.trim_start_matches("POST ").replace("{id}", &id).replace("{n}", "0");
     let case = Case::new(operation, &owner, path, 200);
-    if action == "confirm" {
-        return case.says(json!({}));
+    let slip = |side| json!({"slip": STANDARD.encode(jpeg(side, side))});
+    match action {
+        "confirm" => return case.says(json!({})),
+        "claim" => {
+            let case = Case::new(operation, guest, format!("{booking}/payment/claim"), 200);
+            return case.says(slip(8)).or(slip(9));
+        }
+        "reject" => {
+            world.posts(guest, &format!("{booking}/payment/claim"), &slip(8)).await;
+            return case.says(json!({}));
+        }
+        _ => {}
     }
     world.posts(&owner, &format!("{booking}/payment/confirm"), &json!({})).await;
     let opens = match action {

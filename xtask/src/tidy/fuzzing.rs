@@ -45,7 +45,7 @@ pub fn unfuzzed(handlers: &str, seeds: &str) -> Vec<String> {
     let uses = ["): Json<", "): MaybeJson<", ": JsonOrCsv<"]
         .into_iter()
         .flat_map(|it| handlers.split(it).skip(1));
-    let bodies: BTreeSet<_> = uses.filter_map(|rest| rest.split('>').next()).collect();
+    let bodies: BTreeSet<_> = uses.filter_map(|rest| rest.split(['>', ',']).next()).collect();
     let seeded = seeds.lines().filter_map(|line| line.split(' ').next()).collect();
     let lacking = bodies.difference(&seeded);
     lacking.map(|body| format!("add {body} to {BODIES} and fuzz/harness/src/bodies.rs")).collect()

@@ -37,6 +37,14 @@ impl Payee {
         Self("+66000000000".to_owned())
     }
 
+    /// An id as people type it, in the form that is parsed. A mobile number as it is dialled in
+    /// Thailand gets the country's code.
+    pub fn normalise(typed: &str) -> String {
+        let plain = typed.replace([' ', '-'], "");
+        let national = plain.strip_prefix('0').filter(|_| plain.len() == "0812345678".len());
+        national.map_or_else(|| plain.clone(), |number| format!("+66{number}"))
+    }
+
     pub fn as_str(&self) -> &str {
         &self.0
     }

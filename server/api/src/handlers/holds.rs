@@ -95,8 +95,9 @@ pub async fn payment_methods(
     AnyPrincipal(principal): AnyPrincipal,
     Id(id): Id<HoldId>,
 ) -> Result<Reply, Problem> {
-    let (hold, hotel) = state.on_behalf_of(&principal).visible_hold(Some(id))?;
-    Ok(Reply::ok(&PaymentOptions { methods: state.payment_options(&hotel, &hold.terms)? }))
+    let by = state.on_behalf_of(&principal);
+    let (hold, hotel) = by.visible_hold(Some(id))?;
+    Ok(Reply::ok(&PaymentOptions { methods: by.payment_options(&hotel, &hold.terms)? }))
 }
 
 /// Abandon the payment of a hold

@@ -1,5 +1,6 @@
 //! Payments: providers' webhooks, what hotels report about money, and their settings.
 
+pub mod claims;
 pub mod corrections;
 
 use axum::extract::{Path, Request, State};
@@ -91,7 +92,7 @@ async fn reply(
 
 /// List a hotel's open payments
 ///
-/// PromptPay codes that are not paid, until a week after their window, money that has to be refunded
+/// PromptPay codes that are not paid, until a week after their window or while a claim is open, money that has to be refunded
 /// by hand, and money that guests owe and no card will pay. In no particular order.
 #[utoipa::path(get, path = "/v1/hotels/{id}/payments", params(Paging),
     responses((status = 200, body = Page<OpenPayment>)))]
@@ -148,8 +149,8 @@ pub async fn set_settings(
     IfMatch(version): IfMatch,
     Json(body): Json<PaymentSettings>,
 ) -> Result<Reply, Problem> {
-    let (payee, days) = body.check()?;
-    let done = state.on_behalf_of(&caller).set_payment_settings(id, version, payee, days).await?;
+    let done =
+        state.on_behalf_of(&caller).set_payment_settings(id, version, &body.check()?).await?;
     Ok(Reply::ok(&done.made).etag(done.made.version).done(&done))
 }
 

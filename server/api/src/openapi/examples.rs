@@ -104,6 +104,10 @@ fn of(operation: Operation) -> Option<Value> {
         }),
         ChangeRoom => json!({"guest_name": "สมหญิง ใจดี"}),
         ChangeBooking => json!({"requests": "We arrive after ten."}),
+        // A grey picture of one pixel.
+        ClaimTransfer => {
+            json!({"slip": "iVBORw0KGgoAAAANSUhEUgAAAAEAAAABCAAAAAA6fptVAAAACklEQVR4nGNoAAAAggCBd81ytgAAAABJRU5ErkJggg=="})
+        }
         RecordPayment | RecordRefund => {
             json!({"amount": {"amount": 10_000, "currency": "THB"}})
         }

@@ -16,6 +16,7 @@ use holdfast_api_types::import::UploadBody;
 use holdfast_api_types::language::Language;
 use holdfast_api_types::moderation::ReturnBody;
 use holdfast_api_types::organisation::{InvitationBody, PartnerBody, TransferBody, partner_id};
+use holdfast_api_types::payment::claim::ClaimBody;
 use holdfast_api_types::payment::{AmountBody, CorrectionBody, ReversalBody};
 use holdfast_api_types::photo::PhotoBody;
 use holdfast_api_types::promo::PromoBody;
@@ -44,6 +45,7 @@ const KNOWN: &[(&str, u64)] = &[
     ("post /v1/admin/hotels/{id}/transfer", 0xee5c_5f42_6025_047c),
     ("post /v1/bookings", 0xd2c9_6fca_15fc_d2cb),
     ("post /v1/bookings/{id}/no-show", 0x0a9a_4714_bdc5_9961),
+    ("post /v1/bookings/{id}/payment/claim", 0x98ba_e31e_2b4c_dabe),
     ("post /v1/bookings/{id}/payment/received", 0x7c8a_c4d7_1826_7449),
     ("post /v1/bookings/{id}/payment/refunded", 0x7c8a_c4d7_1826_7449),
     ("post /v1/bookings/{id}/payment/steps/{n}/reverse", 0xcba5_252f_e929_eda3),
@@ -110,6 +112,9 @@ fn meaning(operation: &str, example: &Value) -> Option<Vec<u8>> {
         }
         "post /v1/bookings/{id}/payment/received" | "post /v1/bookings/{id}/payment/refunded" => {
             bytes(&read::<AmountBody>(example).check().unwrap().meaning())
+        }
+        "post /v1/bookings/{id}/payment/claim" => {
+            bytes(&read::<ClaimBody>(example).check().unwrap())
         }
         "post /v1/bookings/{id}/receipts" => bytes(&read::<ReceiptBody>(example).check().unwrap()),
         "post /v1/receipts/{id}/void" => bytes(&read::<VoidBody>(example).reason),

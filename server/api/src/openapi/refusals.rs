@@ -292,7 +292,10 @@ fn own(operation: Operation) -> &'static [Codes] {
         GiveUpRoom => &[CAUSE, TEXT, &["booking.too_large", "price.changed", "room.not_found"]],
         CancelBooking => &[CAUSE, TEXT, &["price.changed"]],
         ReportNoShow => &[CAUSE, TEXT],
-        CheckIn | CheckOut | ConfirmTransfer => &[&["booking.state"]],
+        CheckIn | CheckOut | ConfirmTransfer | RejectClaim => &[&["booking.state"]],
+        ClaimTransfer => {
+            &[&["auth.too_often", "booking.state", "engine.upgrading", "field.required"]]
+        }
         UndoDeskStep => &[&["booking.state", "engine.upgrading", "inventory.insufficient"]],
         EraseGuest => &[&[
             "booking.has_address",
@@ -322,7 +325,7 @@ fn own(operation: Operation) -> &'static [Codes] {
         ReversePaymentStep => {
             &[TEXT, &["booking.state", "engine.upgrading", "payment.not_reversible"]]
         }
-        SetPaymentSettings => &[&["payment.payee_invalid"]],
+        SetPaymentSettings => &[&["engine.upgrading", "payment.payee_invalid"]],
         ReceiveProviderWebhook => &[
             &["booking.not_found", "booking.state", "engine.upgrading", "request.body_timeout"],
             &["payment.provider_unknown", "payment.signature", "payment.unknown"],

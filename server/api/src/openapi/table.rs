@@ -329,6 +329,7 @@ pub const WORDS: &[(&str, &str, Form)] = &[
     ("NoShowBody.fee", "A lower fee than the policy's; 0 waives it.", Plain),
     ("Problem.fee", "The current fee, for `price.changed` after `expected_fee`.", Plain),
     ("OpenPayment.awaited", "The amount of a code that is not paid.", Plain),
+    ("PaymentView.claim", "The guest has said that the transfer is made. Absent once money has arrived.", Plain),
     ("PaymentView.due", "What the hotel has to collect, because no card will pay it.", Plain),
     ("PaymentView.to_refund", "What the hotel has to return by hand.", Plain),
     ("Amounts.room", "Price of the nights after the discount, before service charge and taxes.", Plain),

@@ -6,6 +6,7 @@
 pub mod by_hand;
 mod captures;
 pub mod checkout;
+pub mod claims;
 pub mod corrections;
 pub(crate) mod failures;
 pub mod hotel_settings;

@@ -4,6 +4,7 @@ use holdfast_api_types::error::Error;
 use holdfast_api_types::error::permission::PermissionError;
 use holdfast_api_types::organisation::Rank;
 use holdfast_api_types::principal::{Credential, Principal, Role};
+use holdfast_engine::catalogue::Hotel;
 use holdfast_engine::hold::Strictness;
 use holdfast_engine::registry::Key;
 use holdfast_engine::{Feature, visitor};
@@ -88,6 +89,23 @@ impl OnBehalfOf<'_> {
             _ => guest.0,
         };
         Ok(visitor::network_of(counted_as).map_or(Strictness::Guest, Strictness::Network))
+    }
+
+    /// The rules for the caller's new stays in this hotel. One that may be paid at the desk always counts.
+    pub(crate) fn strictness_in(self, hotel: &Hotel) -> Result<Strictness, Error> {
+        let strictness = self.strictness()?;
+        let counts_anyway = strictness == Strictness::None
+            && self.acting().is_guest()
+            && self.app.payment_settings(hotel)?.pay_at_hotel;
+        Ok(if counts_anyway { Strictness::Guest } else { strictness })
+    }
+
+    /// Whether the caller is signed in to an account whose address is verified.
+    pub fn has_verified_address(self) -> Result<bool, Error> {
+        let Some(session) = self.session()? else { return Ok(false) };
+        // Only its sessions know that an account was verified with an earlier release.
+        Ok((session.token.is_some() && session.unverified_at.is_none())
+            || self.app.ownership(self.principal.user)?.is_verified())
     }
 
     fn session(self) -> Result<Option<Session>, Error> {

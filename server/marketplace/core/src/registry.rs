@@ -99,6 +99,9 @@ pub enum Table {
     AddressChanges = 115,
     EndedVisits = 116,
     AddressesGivenUp = 117,
+    Slips = 118,
+    RejectedClaimants = 119,
+    FirstAdmin = 120,
 }
 
 /// Stored by the id of its user, API key or invitation.

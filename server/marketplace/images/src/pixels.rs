@@ -5,7 +5,7 @@
 mod decode;
 pub mod limits;
 
-use std::panic::catch_unwind;
+use std::panic::{UnwindSafe, catch_unwind};
 
 use fast_image_resize::images::Image;
 use fast_image_resize::pixels::U8x3;
@@ -100,14 +100,38 @@ fn fit(width: u32, height: u32, side: u32) -> (u32, u32) {
 
 /// All sizes in both formats, upright, largest first. It takes a processor for a second or a few.
 pub fn sizes_of(upload: Vec<u8>) -> Result<Vec<Encoded>, Refusal> {
+    process(upload, PHOTO_SIDES.into_iter().max().unwrap_or_default(), encoded)
+}
+
+/// One upright WebP whose longer side is at most `side`, and shorter if its bytes would exceed `bytes_max`.
+pub fn small_copy(upload: Vec<u8>, side: u32, bytes_max: usize) -> Result<Vec<u8>, Refusal> {
+    process(upload, side, move |mut image| {
+        loop {
+            let content = Format::Webp.encode(&image)?;
+            if content.len() <= bytes_max {
+                return Some(content);
+            }
+            let (width, height) = image.dimensions();
+            let (width, height) = fit(width, height, width.max(height) * 3 / 4);
+            image = resized(image, width, height)?;
+        }
+    })
+}
+
+/// Gives `encode` the picture, upright and within a square of this side.
+fn process<T>(
+    upload: Vec<u8>,
+    side: u32,
+    encode: impl FnOnce(RgbImage) -> Option<T> + UnwindSafe,
+) -> Result<T, Refusal> {
     // A decoder that panics has met a file that it did not expect.
     catch_unwind(|| {
         let (photo, orientation) = decode::decode(upload)?;
-        let (width, height) = frames(photo.dimensions()).pop().ok_or(Refusal::Damaged)?;
+        let (width, height) = fit(photo.width(), photo.height(), side);
         let mut upright =
             DynamicImage::from(resized(photo, width, height).ok_or(Refusal::Damaged)?);
         upright.apply_orientation(orientation);
-        encoded(upright.into_rgb8()).ok_or(Refusal::Damaged)
+        encode(upright.into_rgb8()).ok_or(Refusal::Damaged)
     })
     .unwrap_or(Err(Refusal::Damaged))
 }

@@ -25,6 +25,7 @@ pub struct Mail<'a> {
 pub enum Kind<'a> {
     Verification,
     Reset,
+    FirstAdmin,
     Invitation {
         organisation: &'a str,
     },
@@ -105,6 +106,11 @@ impl Mail<'_> {
             Kind::Verification => (
                 self.t("Verify your e-mail address"),
                 self.t("Use this token within 7 days to verify your address:").into(),
+            ),
+            Kind::FirstAdmin => (
+                self.t("Your marketplace is running"),
+                self.t("You are its first admin. Set your password within 7 days with this token:")
+                    .into(),
             ),
             Kind::Booking => (
                 self.t("Your booking"),

@@ -50,7 +50,7 @@ impl Identity {
         };
         let counted = match kind {
             Kind::Verification => Counted::VerificationMails(address),
-            Kind::Reset => Counted::ResetMails(address),
+            Kind::Reset | Kind::FirstAdmin => Counted::ResetMails(address),
             Kind::Invitation { .. } => Counted::InvitationMails { address, is_approved: true },
             Kind::UnapprovedInvitation => Counted::InvitationMails { address, is_approved: false },
             Kind::Booking => Counted::BookingMails(address),

@@ -42,6 +42,7 @@ pub enum Counted {
     Foundings(Network),
     /// By the visitors' network.
     SignOuts(u128),
+    Slips(BookingId),
 }
 
 /// How often it has happened in the hour that began with the first time.
@@ -93,6 +94,7 @@ pub fn count_after(
         Counted::ResetsEnded(_) => 1,
         Counted::Lookups(_) => LOOKUPS_PER_HOUR_MAX,
         Counted::TotpCodes(_) => TOTP_CODES_PER_HOUR_MAX,
+        Counted::Slips(_) => crate::limits::SLIPS_PER_HOUR_MAX,
         _ => MAILS_PER_HOUR_MAX,
     };
     let id = id_of(app, what);

@@ -75,8 +75,10 @@ impl Identity {
             return self.guest(&secret, 0, secret.id, Credential::Visitor);
         }
         let secret = Purpose::Booking.read(token).ok_or(TokenRefusal::Invalid)?;
-        let reader = self.app.reader();
-        let booking = reader.booking(BookingId(secret.id));
+        let id = BookingId(secret.id);
+        let awaited =
+            || Some(self.app.transfer(id).ok()?.filter(|it| !it.is_booked)?.booking.into());
+        let booking = self.app.reader().booking(id).or_else(awaited);
         let booking = booking.filter(|it| self.app.has_key(it.id, &it.guest));
         let booking = booking.ok_or(TokenRefusal::Revoked)?;
         // The address may be mistyped, and must not open what an account's password protects.

@@ -46,7 +46,7 @@ impl Mailer {
             } else if let Err(error) = self.remind().await {
                 tracing::warn!(
                     ?error,
-                    "pre-arrival mails cannot be queued, which is tried again: guests get them \
+                    "reminders cannot be queued, which is tried again: guests and hotels get them \
                      late. Check the cluster and holdfast_mails_waiting if this goes on"
                 );
                 sleep(PROGRESS_CONFIRM_EVERY).await;
@@ -59,6 +59,7 @@ impl Mailer {
     async fn remind(&self) -> Result<(), Error> {
         // A new leader may not have applied all bookings yet.
         self.app.confirmed().await?;
+        self.remind_of_claims().await?;
         let reader = self.app.reader();
         let now = self.app.now_ms();
         let mut due = Vec::new();

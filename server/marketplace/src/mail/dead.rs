@@ -52,7 +52,10 @@ impl Mailer {
             Content::Decision { .. } => "hotel_decision",
             Content::Arrival(_) => "pre_arrival",
             Content::Offer { .. } => "waitlist_offer",
-            Content::Payment { .. } | Content::Step { .. } | Content::Note { .. } => "payment",
+            Content::Payment { .. }
+            | Content::Transfer { .. }
+            | Content::Step { .. }
+            | Content::Note { .. } => "payment",
             Content::PriceFall { .. } => "price_fall",
             Content::Booking { event: Event::Confirmed, .. } => "booking_confirmed",
             Content::Booking { event: Event::Changed | Event::Upgraded, .. }

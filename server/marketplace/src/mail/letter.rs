@@ -79,6 +79,12 @@ pub enum Content {
         id: BookingId,
         before: holdfast_engine::booking::Sealed,
     },
+    /// A PromptPay code waits for a person. Needs [`holdfast_engine::Feature::PaymentClaims`].
+    Transfer {
+        id: BookingId,
+        stage: super::transfers::Stage,
+        owner: Option<UserId>,
+    },
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Encode, Decode)]
@@ -144,6 +150,7 @@ impl Content {
             | Self::Step { id, .. }
             | Self::Note { id, .. }
             | Self::AddressChanged { id, .. }
+            | Self::Transfer { id, .. }
             | Self::Arrival(id) => Some(id),
             Self::Account(_)
             | Self::Notice(_)

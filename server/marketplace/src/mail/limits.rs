@@ -74,3 +74,6 @@ pub const DEAD_LETTERS_RETRIED_MAX: usize = 1_000;
 
 /// Bytes at the start of a mail's file in which an erasure looks for its recipient.
 pub const MAIL_HEAD_BYTES_MAX: u64 = 4_096;
+
+/// When a hotel is reminded of a claim that it has not answered, in milliseconds after the claim.
+pub const CLAIM_REMINDERS_AFTER_MS: [u64; 3] = [3_600_000, 6 * 3_600_000, 20 * 3_600_000];

@@ -79,6 +79,7 @@ impl Mailer {
             Content::Decision { hotel, ref decision, owner } => {
                 self.about_decision(hotel, decision, owner)
             }
+            Content::Transfer { id, stage, owner } => self.about_transfer(id, stage, owner),
             Content::Offer { hold, guest } => self.about_offer(hold, guest),
             Content::Payment { id, trouble } => self.about_payment(id, trouble),
             Content::Step { id, number, state, owner } => self.about_step(id, number, state, owner),
@@ -117,15 +118,17 @@ impl Page {
         let words = self.words;
         let booking = |id| (words.t("See the booking"), format!("/bookings/{id}"));
         let (label, path) = match *content {
-            Content::Booking { owner: Some(_), .. }
-            | Content::Step { owner: Some(_), .. }
-            | Content::Note { owner: Some(_), .. } => {
-                (words.t("Open the portal"), "/partner".to_owned())
+            Content::Booking { id, owner: Some(_), .. }
+            | Content::Step { id, owner: Some(_), .. }
+            | Content::Note { id, owner: Some(_), .. }
+            | Content::Transfer { id, owner: Some(_), .. } => {
+                (words.t("Open the portal"), format!("/partner/bookings/{id}"))
             }
             Content::Booking { id, .. }
             | Content::Arrival(id)
             | Content::Payment { id, .. }
             | Content::Step { id, .. }
+            | Content::Transfer { id, .. }
             | Content::Note { id, .. } => booking(id),
             Content::Decision { hotel, .. } => {
                 (words.t("Open the portal"), format!("/partner/hotels/{hotel}"))

@@ -51,7 +51,8 @@ impl Mailer {
         let (booking, amount) = self.still_open(id, trouble)?;
         let (to, words) = self.guest_of(&booking)?;
         let hotel = self.app.hotel_of(&booking.terms).ok()?;
-        let [title, text, label, closing] = sentences(words, trouble);
+        let is_claimed = self.app.transfer(id).ok()?.is_some_and(|it| it.open_claim().is_some());
+        let [title, text, label, closing] = sentences(words, trouble, is_claimed);
         let rows = [
             (words.t("Reference"), id.reference()),
             (label, words.money(&Money::new(amount, booking.terms.currency))),
@@ -99,13 +100,20 @@ impl Mailer {
 }
 
 /// The beginning of the subject, the first sentence, the name of the amount, and the last sentence.
-fn sentences(words: Words, trouble: Trouble) -> [&'static str; 4] {
+fn sentences(words: Words, trouble: Trouble, is_claimed: bool) -> [&'static str; 4] {
     match trouble {
         Trouble::Declined => [
             words.t("Payment failed"),
             words.t("We could not charge your card. This does not change your booking."),
             words.t("Not paid"),
             words.t("Please pay this amount to the hotel."),
+        ],
+        Trouble::Lapsed if is_claimed => [
+            words.t("Transfer not confirmed yet"),
+            words.t("The hotel has not confirmed your transfer in time, so the rooms are no longer held."),
+            words.t("Amount"),
+            words.t("Please do not pay again. The marketplace knows of it. If you have paid, you get \
+                 either the rooms or your money back, and another mail."),
         ],
         Trouble::Lapsed => [
             words.t("Payment not received"),

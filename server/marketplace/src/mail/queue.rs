@@ -189,7 +189,7 @@ impl Mailer {
         if let Some(decision) = Decision::of(what) {
             let letter =
                 |owner| Content::Decision { hotel: hotel.id, decision: decision.clone(), owner };
-            return self.identity.mailed_owners(hotel.partner).map(letter).collect();
+            return self.owners(hotel).into_iter().flatten().map(letter).collect();
         }
         let (id, event) = match what {
             What::BookingConfirmed(it) => (it.after.id, Event::Confirmed),
@@ -209,7 +209,10 @@ impl Mailer {
             What::BookingCancelled(it) => (it.after.id, Event::Cancelled),
             What::BookingNoShow(it) => (it.after.id, Event::NoShow),
             What::PaymentChanged(it) => return self.step_contents(hotel, it),
-            What::PaymentNoted(it) => return self.note_contents(hotel, it),
+            What::PaymentNoted(it) => {
+                let of_transfer = self.transfer_contents(hotel, it);
+                return of_transfer.unwrap_or_else(|| self.note_contents(hotel, it));
+            }
             What::WaitlistOffered(it) if it.owner.role == Role::Guest => {
                 let guest = UserId(it.owner.id);
                 return it.offer.map(|hold| Content::Offer { hold, guest }).into_iter().collect();
@@ -220,9 +223,18 @@ impl Mailer {
         recipients.map(|owner| Content::Booking { id, event, owner }).collect()
     }
 
-    /// Who gets a hotel's mails, as letters name them: `None` would be the guest.
+    /// Who gets a hotel's mails, as letters name them: `None` would be the guest. The hotel's own id
+    /// stands for its own address, unless that is an owner's.
     pub(super) fn owners(&self, hotel: &Hotel) -> Vec<Option<UserId>> {
-        self.identity.mailed_owners(hotel.partner).map(Some).collect()
+        let mut owners = Vec::from_iter(self.identity.mailed_owners(hotel.partner));
+        let email = self.app.contact_of(hotel).email;
+        if !email.is_empty() && self.app.reader().has(Feature::PaymentClaims) {
+            let user = self.identity.user_at(self.identity.address(&email)).ok().flatten();
+            if user.is_none_or(|user| !owners.contains(&user.id)) {
+                owners.push(UserId(hotel.id.0));
+            }
+        }
+        owners.into_iter().map(Some).collect()
     }
 }
 

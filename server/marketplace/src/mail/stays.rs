@@ -14,7 +14,7 @@ use holdfast_api_types::money::Money;
 use holdfast_engine::booking::Booking;
 use holdfast_engine::catalogue::Hotel;
 use holdfast_engine::hold::{Hold, Status, Terms};
-use holdfast_engine::ids::{BookingId, HoldId, UserId};
+use holdfast_engine::ids::{BookingId, HoldId, HotelId, UserId};
 
 use super::calendar::Stay;
 use super::letter::Event;
@@ -149,7 +149,15 @@ impl Mailer {
         Some((personal.guest.email, Words(language))).filter(|(to, _)| !to.is_empty())
     }
 
+    /// A user, or [a hotel](Self::owners), which reads the language of its first owner.
     pub(super) fn recipient(&self, user: UserId) -> Option<(String, Words)> {
+        if let Some(hotel) = self.app.reader().hotel_by_id(HotelId(user.0)) {
+            let owner = self.identity.mailed_owners(hotel.partner).next();
+            let owner = owner.and_then(|id| self.identity.account(id).ok());
+            let words = Words(owner.map_or(Language::Th, |it| it.profile.language));
+            let to = self.app.contact_of(&hotel).email;
+            return (!to.is_empty()).then_some((to, words));
+        }
         let profile = self.identity.account(user).ok()?.profile;
         Some((profile.email, Words(profile.language)))
     }
@@ -183,7 +191,7 @@ pub(super) fn row(name: &str, value: String) -> (String, String) {
 
 pub(super) fn closing(words: Words, is_for_hotel: bool) -> String {
     let closing = if is_for_hotel {
-        words.t("You get this mail as an owner.")
+        words.t("You get this mail for your hotel.")
     } else {
         words.t("Please quote the reference when you contact the hotel.")
     };

@@ -13,7 +13,7 @@ use holdfast_api_types::language::Language;
 use holdfast_api_types::page::{Page, Paging, cut, search_text};
 use holdfast_engine::Feature;
 use holdfast_engine::booking::Booking;
-use holdfast_engine::ids::BookingId;
+use holdfast_engine::ids::{BookingId, HotelIx};
 use holdfast_engine::lookup::Lookup;
 use tokio::time::timeout;
 
@@ -22,11 +22,11 @@ use super::find::unreadable_archive;
 use super::limits::PERSON_SEARCH_WAIT_MAX;
 use crate::Error;
 use crate::accounts::Network;
-use crate::bookings::view::show_booking;
+use crate::bookings::view::{current_transfer, show_booking};
 
 impl Privacy {
-    /// Mails a booking's token to its address, if a booking in memory has both this reference and
-    /// this address. The guest can ask again if the mail is lost.
+    /// Mails a booking's token to its address, if a booking in memory or a PromptPay code has both this
+    /// reference and this address. The guest can ask again if the mail is lost.
     pub async fn look_up_booking(
         &self,
         reference: String,
@@ -61,7 +61,8 @@ impl Privacy {
             return Ok(());
         };
         let found = self.search(turn.ok(), move |privacy| {
-            let mut found = None;
+            let awaited = privacy.app.unbooked_transfer(&reference)?.map(|it| Arc::new(it.booking));
+            let mut found = awaited.filter(|booking| person.has(booking));
             privacy.app.reader().look_up_bookings(Lookup::reference(&reference), |booking| {
                 if person.has(&booking) && booking.id.reference() == reference {
                     found = Some(booking);
@@ -76,7 +77,7 @@ impl Privacy {
     }
 
     /// By id, reference, e-mail address or telephone number; newest first, archived ones included.
-    /// For admins.
+    /// A PromptPay code that has made no booking is found by its reference. For admins.
     pub async fn find_bookings(
         &self,
         text: &str,
@@ -104,6 +105,12 @@ impl Privacy {
                         || person.has(booking)
                         || (spoken.may_be_phone() && has_phone(booking)))
             })?;
+            if let Some(transfer) = app.unbooked_transfer(&reference)?.filter(|_| found.is_empty())
+            {
+                let hotel = app.hotel_of(&transfer.booking.terms)?;
+                let view = current_transfer(app, &hotel, &transfer, app.awaits(&transfer));
+                return Ok(Page { items: vec![view], next_cursor: None });
+            }
             let views = found.iter().filter_map(|booking| {
                 let hotel = app.hotel_of(&booking.terms).ok()?;
                 Some((booking.id.0.to_be_bytes(), show_booking(app, &hotel, booking)))
@@ -111,6 +118,23 @@ impl Privacy {
             Ok(cut(most, views))
         });
         searched.await
+    }
+
+    /// The hotel's booking with this reference, also in the archive, or its PromptPay code.
+    pub async fn reference_at(
+        &self,
+        hotel: HotelIx,
+        text: &str,
+    ) -> Result<Option<BookingId>, Error> {
+        let reference = spoken::reference(text);
+        let found = self.search(None, move |it| {
+            let lookups = vec![Lookup::reference(&reference)];
+            let is_it = |it: &Booking| it.terms.hotel == hotel && it.id.reference() == reference;
+            let awaited = it.app.unbooked_transfer(&reference)?.map(|it| Arc::new(it.booking));
+            let booked = it.newest_bookings(Some(lookups), 1, is_it)?.pop();
+            Ok(booked.or(awaited.filter(|it| is_it(it))))
+        });
+        Ok(found.await?.map(|booking| booking.id))
     }
 
     /// The booking with this reference, for an operator.

@@ -15,7 +15,6 @@ use holdfast_engine::booking::{Booking, Status};
 use holdfast_engine::hold::Hold;
 use holdfast_engine::ids::{BookingId, UserId};
 use holdfast_engine::lookup::Lookup;
-use holdfast_engine::money::Amount;
 use holdfast_engine::waitlist::Entry;
 use tokio::sync::OwnedSemaphorePermit;
 use tokio::time::timeout;
@@ -36,7 +35,7 @@ pub(crate) struct Person {
     /// The ids of that address's keys.
     pub keys: Vec<u128>,
     /// What their account has booked as a visitor.
-    ownership: Ownership,
+    pub ownership: Ownership,
     app: App,
 }
 
@@ -75,9 +74,8 @@ impl Person {
             || (self.addresses.contains(&sealed.guest)
                 && self.keys.contains(&sealed.key)
                 && !self.app.is_erased_for(booking.id, sealed.key))
-            || (self.ownership.had(sealed.guest, booking.created_ms)
-                && self.app.has_key(booking.id, sealed))
-            || self.ownership.includes(&self.app, booking)
+            || self.ownership.is_addressee(&self.app, booking)
+            || self.ownership.has_paid_for(booking)
     }
 }
 
@@ -145,7 +143,7 @@ impl Privacy {
         let owed: Vec<BookingId> = self
             .app
             .rows::<Open>(None)
-            .filter_map(|(_, open)| (open.to_refund() > Amount::ZERO).then_some(open.booking))
+            .filter_map(|(_, open)| open.may_be_owed().then_some(open.booking))
             .collect();
         for id in owed {
             let mut booking = self.app.reader().booking(id);

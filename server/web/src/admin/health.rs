@@ -36,6 +36,7 @@ struct Live<'a> {
 struct Outbox {
     dead_letters: List<DeadLetterView>,
     refunds: List<OpenPayment>,
+    claims: List<OpenPayment>,
     webhooks_enabled: u64,
     webhooks_failing: u64,
 }
@@ -70,6 +71,7 @@ impl Outbox {
         let (webhooks_enabled, webhooks_failing) = ctx.state.webhooks.enabled_and_failing();
         Ok(Self {
             refunds: ctx.state.app.refunds_by_hand(&paging("refunds"))?,
+            claims: ctx.state.app.open_claims(&paging("claims"))?,
             dead_letters: ctx.state.mailer.dead_letters(&paging("letters"))?,
             webhooks_enabled,
             webhooks_failing,
@@ -83,7 +85,10 @@ impl Live<'_> {
         let parts = self.parts.iter().filter(|it| matches!(it.tone, Tone::Warn | Tone::Bad));
         let refunds =
             (!self.outbox.refunds.items.is_empty()).then(|| self.ctx.t("Refunds to make"));
-        parts.map(|part| part.title).chain(refunds).collect::<Vec<_>>().join(", ")
+        let claims = &self.outbox.claims.items;
+        let claims =
+            (!claims.is_empty()).then(|| self.ctx.t("Transfers that hotels have not answered"));
+        parts.map(|part| part.title).chain(refunds).chain(claims).collect::<Vec<_>>().join(", ")
     }
 
     /// The titles of what is not set up.

@@ -6,6 +6,7 @@
 mod bookings;
 mod cancel;
 pub mod change;
+mod claim;
 mod codes;
 pub mod guest_fields;
 mod hold;
@@ -36,6 +37,7 @@ pub fn router() -> Router {
         .route("/bookings", get(bookings::list).post(pay::book))
         .route("/bookings/{id}", get(bookings::page))
         .route("/bookings/{id}/abandon", post(pay::abandon))
+        .route("/bookings/{id}/claim/upload", post(claim::claim))
         .route("/bookings/{id}/change", get(change::page).post(change::stay))
         .route("/bookings/{id}/guest", get(change::guest_page).post(change::guest))
         .route("/bookings/{id}/cancel", get(cancel::page).post(cancel::cancel))

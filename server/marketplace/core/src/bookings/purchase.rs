@@ -16,6 +16,7 @@ use std::sync::Arc;
 use holdfast_api_types::booking::draft::{BookingDraft, PaymentMeans};
 use holdfast_api_types::error::refused::{Price, Quote, Refused};
 use holdfast_api_types::error::{Error, KeyError, PaymentError};
+use holdfast_api_types::payment::Acceptance;
 use holdfast_api_types::payment::payee::PROMPTPAY;
 use holdfast_engine::booking::ledger::Ledger;
 use holdfast_engine::booking::{AT_HOTEL, Booking, Payment};
@@ -145,7 +146,7 @@ impl Purchase<'_> {
             }
             Method::Provider(_) => return Err(PaymentError::MethodNotTaken.into()),
             Method::Transfer(_) => self.check_transfer(&hotel, &hold.terms)?,
-            Method::AtHotel => {}
+            Method::AtHotel => self.check_at_hotel(&hotel, &hold.terms)?,
         }
         let (intent, terms) = match self.start(hold.terms.id, name, expected_total).await? {
             Started::Ended(applied) => return Ok(applied),
@@ -241,7 +242,9 @@ impl Purchase<'_> {
         let PaymentMeans { method, token, return_url } = &self.draft.payment;
         self.by.check_personal(&self.draft.personal)?;
         if method == AT_HOTEL {
-            Access::Managers.check(Some(self.by.principal)).map_err(Error::Permission)?;
+            if !self.by.acting().is_guest() {
+                self.check_is_staff()?;
+            }
             return self.by.app.require(Feature::FrontDesk).map(|()| Method::AtHotel);
         }
         let all = self.by.app.payments();
@@ -258,6 +261,18 @@ impl Purchase<'_> {
             (Some(_), _) => Err(PaymentError::TokenUnknown { method: method.clone() }.into()),
             (None, Some(promptpay)) if method == PROMPTPAY => Ok(Method::Transfer(promptpay)),
             (None, _) => Err(PaymentError::MethodUnknown(all.methods()).into()),
+        }
+    }
+
+    fn check_is_staff(&self) -> Result<(), Error> {
+        Access::Managers.check(Some(self.by.principal)).map_err(Error::Permission)
+    }
+
+    fn check_at_hotel(&self, hotel: &Hotel, terms: &Terms) -> Result<(), Error> {
+        match self.by.at_hotel_acceptance(hotel, terms)? {
+            Acceptance::Accepted => Ok(()),
+            Acceptance::NeedsCard => Err(PaymentError::MethodNotTaken.into()),
+            Acceptance::NotTaken => self.check_is_staff(),
         }
     }
 

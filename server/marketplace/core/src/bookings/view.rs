@@ -44,7 +44,7 @@ pub async fn current_booking(
         Ok(Visible { booking, hotel, .. }) => (show_booking(app, &hotel, &booking), booking),
         Err(Error::NotFound(_)) => {
             let (is_awaited, (transfer, hotel)) = transfer?;
-            (show_transfer(app, &hotel, &transfer, is_awaited), Arc::new(transfer.booking))
+            (current_transfer(app, &hotel, &transfer, is_awaited), Arc::new(transfer.booking))
         }
         Err(error) => return Err(error),
     };
@@ -129,6 +129,20 @@ pub fn show_transfer(
     let has_paid = !transfer.payments.is_empty();
     view.payment.status = if has_paid { PaymentStatus::Refunded } else { PaymentStatus::Expired };
     BookingView { status: BookingStatus::Expired, balance: None, ..view }
+}
+
+/// The same with its claim, which the first answer to the request to book does not have.
+pub fn current_transfer(
+    app: &App,
+    hotel: &Hotel,
+    transfer: &Transfer,
+    is_awaited: bool,
+) -> BookingView {
+    let mut view = show_transfer(app, hotel, transfer, is_awaited);
+    let zone = transfer.booking.terms.zone(hotel);
+    view.payment.expires_at = Some(instant::local(transfer.until_ms(), &zone));
+    view.payment.claim = app.claim_view(transfer, &zone);
+    view
 }
 
 fn balance_view(booking: &Booking) -> Option<BalanceView> {

@@ -87,7 +87,7 @@ impl OnBehalfOf<'_> {
             line.quote = stay::quote_room(reader, &hotel, rate_plan, room);
             line
         });
-        let strictness = self.strictness()?;
+        let strictness = self.strictness_in(&hotel)?;
         app.check_failures_of_network(Payer {
             principal: self.acting(),
             hotel: hotel.ix,

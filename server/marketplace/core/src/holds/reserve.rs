@@ -26,31 +26,37 @@ impl OnBehalfOf<'_> {
         selves: &[Principal],
     ) -> Result<HoldId, Error> {
         let wanted = self.resolve(draft, self.app.now_ms())?.hold;
-        let earlier = Vec::from_iter(
+        let mut earlier = Vec::from_iter(
             selves.iter().flat_map(|guest| self.app.on_behalf_of(guest).earlier_choices(&wanted)),
         );
-        if let Some(same) = earlier.iter().find(|terms| is_same(terms, &wanted)) {
+        // A visitor's hold cannot be paid at the hotel, so an account needs its own for that.
+        let serves = |terms: &Terms| terms.principal == self.acting() || terms.deposit_due().0 > 0;
+        if let Some(at) = earlier.iter().position(|it| is_same(it, &wanted) && serves(it)) {
+            let same = earlier.remove(at);
+            // Two windows at once, or an interrupted request, can have left others.
+            self.release_all(&earlier).await;
             return Ok(same.id);
         }
-        // One form can be sent again after another choice. A key's upper bits name its owner.
-        let replaced = earlier.first().map_or(0, |terms| (terms.id.0 >> 16) & 0xFFFF_FFFF);
-        let key = Idempotency { key: key.key ^ replaced, ..key };
-        let first = self.hold(draft, key).await;
+        let first = self.hold(draft, key_of_attempt(key, &earlier, false)).await;
         if let Err(error) = &first
             && !self.is_in_the_way(&earlier, &wanted, error)
         {
             return Err(error.clone());
         }
-        for terms in &earlier {
+        self.release_all(&earlier).await;
+        let held = match first {
+            Ok(held) => held,
+            Err(_) => self.hold(draft, key_of_attempt(key, &earlier, true)).await?,
+        };
+        Ok(held.made.terms.id)
+    }
+
+    async fn release_all(self, holds: &[Arc<Terms>]) {
+        for terms in holds {
             let release = Release { hold: terms.id, principal: terms.principal };
             // If this fails, the hold expires.
             let _ = self.app.submit(Command::plain(Verb::Release(release)), None).await;
         }
-        let held = match first {
-            Ok(held) => held,
-            Err(_) => self.hold(draft, Idempotency { key: key.key ^ 1, ..key }).await?,
-        };
-        Ok(held.made.terms.id)
     }
 
     fn earlier_choices(self, wanted: &Hold) -> Vec<Arc<Terms>> {
@@ -102,8 +108,7 @@ impl OnBehalfOf<'_> {
                         .any(|line| stay.dates().any(|night| own(line.room_type, night) > 0))
             })
         };
-        match refused.refusal.code {
-            _ if is_awaited() => false,
+        let would_help = match refused.refusal.code {
             // Only the log knows a share, so the new choice must be no larger than the old one, or a family's.
             Code::QuotaExceeded
                 if matches!(refused.refusal.cap, Some(Cap::NetworkShare | Cap::CellShare)) =>
@@ -116,8 +121,16 @@ impl OnBehalfOf<'_> {
             code => {
                 code == Code::PromoExhausted && earlier.iter().any(|terms| terms.promo().is_some())
             }
-        }
+        };
+        would_help && !is_awaited()
     }
+}
+
+/// One form can be sent again after another choice, and a refusal is stored under its key. So each
+/// attempt has a key of its own. The upper bits stay, because they name the key's owner.
+fn key_of_attempt(form: Idempotency, earlier: &[Arc<Terms>], is_second: bool) -> Idempotency {
+    let replaced = earlier.first().map_or(0, |terms| (terms.id.0 >> 16) & 0xFFFF_FFFF);
+    Idempotency { key: form.key ^ replaced ^ u128::from(is_second), ..form }
 }
 
 fn is_same(held: &Terms, wanted: &Hold) -> bool {

@@ -11,7 +11,6 @@ use holdfast_engine::booking::Booking;
 use holdfast_engine::booking::ledger::{Kind, State, Step};
 use holdfast_engine::catalogue::Hotel;
 use holdfast_engine::civil::LogTimeMs;
-use holdfast_engine::codec::{Decode, Encode};
 use holdfast_engine::command::{Along, Pay, RecordStep};
 use holdfast_engine::ids::{BookingId, HotelIx};
 use holdfast_engine::money::{Amount, Currency, iso4217};
@@ -26,7 +25,7 @@ use crate::limits::TRANSFER_UNPAID_MS_KEPT;
 use crate::registry::{Row, Table, Transaction};
 
 /// What is open about one booking. Stored by [`Open::id`], while anything is.
-#[derive(Debug, Clone, PartialEq, Eq, Encode, Decode)]
+#[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Open {
     pub booking: BookingId,
     pub hotel: HotelIx,
@@ -37,14 +36,18 @@ pub struct Open {
     pub overpaid: Amount,
     /// To be refunded because it came late, twice or with another amount.
     pub unbooked: Amount,
+    /// The guest says that the code is paid, and the hotel has not answered.
+    pub is_claimed: bool,
 }
+
+holdfast_engine::stored!(Open { booking, hotel, currency } tagged { 1 => is_claimed } { awaited, overpaid, unbooked });
 
 impl Row for Open {
     type Id = u128;
     const TABLE: Table = Table::OpenPayments;
 
     fn expires_ms(&self) -> Option<LogTimeMs> {
-        let (_, until) = self.awaited.filter(|_| self.to_refund() == Amount::ZERO)?;
+        let (_, until) = self.awaited.filter(|_| !self.may_be_owed())?;
         Some(until + TRANSFER_UNPAID_MS_KEPT)
     }
 }
@@ -63,11 +66,17 @@ impl Open {
             awaited: None,
             overpaid: Amount::ZERO,
             unbooked: Amount::ZERO,
+            is_claimed: false,
         }
     }
 
     pub fn to_refund(&self) -> Amount {
         self.overpaid.max(Amount::ZERO).saturating_add(self.unbooked)
+    }
+
+    /// Whether the guest is owed money, or may be.
+    pub fn may_be_owed(&self) -> bool {
+        self.is_claimed || self.to_refund() > Amount::ZERO
     }
 
     /// What the hotel has to collect.

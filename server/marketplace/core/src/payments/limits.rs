@@ -55,3 +55,12 @@ pub const STRIPE_ANSWER_BYTES_MAX: usize = 4 * 1_024 * 1_024;
 
 /// Pages of 100 that are read of a list at Stripe.
 pub const STRIPE_PAGES_MAX: usize = 10;
+
+/// How long the slip of a claim without an answer is kept, in milliseconds.
+pub const SLIP_MS_KEPT: u64 = 30 * 24 * 3_600 * 1_000;
+
+/// Slips that are kept; a further one displaces that of the oldest code.
+pub const SLIPS_MAX: usize = 4_096;
+
+/// How long a guest's claims keep no rooms after a hotel has rejected one, in milliseconds.
+pub const REJECTION_MS_KEPT: u64 = 90 * 24 * 3_600 * 1_000;

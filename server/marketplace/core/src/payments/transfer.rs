@@ -19,6 +19,7 @@ use holdfast_engine::money::Amount;
 use holdfast_engine::{Code, Command, Idempotency, Verb};
 
 use super::by_hand::{Open, note};
+use super::claims::{Claim, Slip};
 use crate::app::{App, Done, OnBehalfOf};
 use crate::bookings::purchase::is_for_now;
 use crate::idempotency::Begun;
@@ -30,17 +31,21 @@ use crate::registry::{Row, Table, Transaction};
 pub const TO_REFUND: &str = "to_refund";
 
 /// Stored by [`Transfer::id`] of its booking's reference, which banks report.
-#[derive(Debug, Clone, Encode, Decode)]
+#[derive(Debug, Clone)]
 pub struct Transfer {
     /// As it will be. Its payment's amount is that of the code.
     pub booking: Booking,
     /// The text of the QR code.
     pub code: String,
-    /// When the rooms stop waiting.
+    /// When the rooms stop waiting, unless a claim keeps them.
     pub expires_ms: LogTimeMs,
     pub is_booked: bool,
     pub payments: Vec<Payment>,
+    /// Needs [`holdfast_engine::Feature::PaymentClaims`].
+    pub claim: Option<Claim>,
 }
+
+holdfast_engine::stored!(Transfer { booking, code, expires_ms } tagged { 1 => claim } { is_booked, payments });
 
 /// Money that has arrived for a code.
 #[derive(Debug, Clone, PartialEq, Eq, Encode, Decode)]
@@ -58,7 +63,9 @@ impl Row for Transfer {
 
     fn expires_ms(&self) -> Option<LogTimeMs> {
         match self.payments.last() {
-            None => Some(self.expires_ms + TRANSFER_UNPAID_MS_KEPT),
+            // The money may be owed.
+            None if self.open_claim().is_some() => None,
+            None => Some(self.until_ms() + TRANSFER_UNPAID_MS_KEPT),
             Some(last) if self.is_booked => Some(last.at_ms + TRANSFER_PAID_MS_KEPT),
             // Nothing else knows whose money it is.
             Some(_) => None,
@@ -70,6 +77,11 @@ impl Transfer {
     /// A reference has 10 bytes; any longer text gives an id that no reference has.
     pub fn id(reference: &str) -> u128 {
         reference.bytes().take(16).fold(0, |id, byte| id << 8 | u128::from(byte))
+    }
+
+    /// When the rooms stop waiting, or have stopped.
+    pub fn until_ms(&self) -> LogTimeMs {
+        self.claim.map_or(self.expires_ms, |claim| claim.until_ms)
     }
 
     /// Adds a payment. Returns `false` if it is known already.
@@ -121,6 +133,11 @@ impl App {
     pub fn transfer(&self, id: BookingId) -> Result<Option<Transfer>, Error> {
         let found = self.row::<Transfer>(Transfer::id(&id.reference()))?;
         Ok(found.filter(|transfer| transfer.booking.id == id))
+    }
+
+    /// The transfer with this reference, unless it has made its booking.
+    pub fn unbooked_transfer(&self, reference: &str) -> Result<Option<Transfer>, Error> {
+        Ok(self.row::<Transfer>(Transfer::id(reference))?.filter(|transfer| !transfer.is_booked))
     }
 
     /// Whether a hold's rooms wait for a transfer.
@@ -193,13 +210,20 @@ impl App {
             };
             let confirm = transfer.confirm(payment, awaited);
             transaction.along(Along::Pay(Pay::Arrive(confirm.into()).into()));
-            Open::change(transaction, &transfer.booking, |open| open.awaited = None)?;
+            Open::change(transaction, &transfer.booking, |open| {
+                open.awaited = None;
+                open.is_claimed = false;
+            })?;
         } else if is_new {
             Open::change(transaction, &transfer.booking, |open| {
                 open.awaited.take_if(|_| is_right);
+                open.is_claimed = false;
                 open.unbooked = open.unbooked.saturating_add(payment.amount);
             })?;
             transaction.note(note(self, &transfer.booking, TO_REFUND, payment.amount)?);
+        }
+        if transfer.claim.is_some() {
+            transaction.remove::<Slip>(transfer.booking.id);
         }
         transaction.put(id, &transfer);
         Ok(())
@@ -215,6 +239,20 @@ impl OnBehalfOf<'_> {
         may.then_some((transfer, hotel)).ok_or(Error::NotFound(Thing::Booking))
     }
 
+    /// The same, but a booking that has no transfer is a conflict.
+    pub(super) async fn transfer_of_booking(
+        self,
+        id: BookingId,
+    ) -> Result<(Transfer, Arc<Hotel>), Error> {
+        match self.visible_transfer(id) {
+            Err(Error::NotFound(_)) => {
+                self.visible_booking(id).await?;
+                Err(self.app.booking_conflict())
+            }
+            found => found,
+        }
+    }
+
     /// The hotel or an admin has seen the code's amount arrive.
     pub async fn confirm_transfer(
         self,
@@ -225,13 +263,7 @@ impl OnBehalfOf<'_> {
             Begun::Stored(applied) => return Ok(applied.with(())),
             Begun::First(claim) => claim,
         };
-        let (transfer, hotel) = match self.visible_transfer(id) {
-            Err(Error::NotFound(_)) => {
-                self.visible_booking(id).await?;
-                return Err(self.app.booking_conflict());
-            }
-            found => found?,
-        };
+        let (transfer, hotel) = self.transfer_of_booking(id).await?;
         self.own_hotel(hotel.id).or(Err(Error::NotFound(Thing::Booking)))?;
         let amount = transfer.booking.payment.amount;
         let payment = Payment { transaction: None, amount, at_ms: self.app.now_ms() };

@@ -54,6 +54,7 @@ pub fn payment_view(booking: &Booking, zone: &Zone) -> PaymentView {
         expires_at: None,
         qr_payload: None,
         qr_svg: None,
+        claim: None,
     }
 }
 
@@ -62,11 +63,15 @@ pub fn payment_settings_view(settings: &Settings) -> PaymentSettingsView {
     PaymentSettingsView {
         promptpay,
         balance_days: settings.balance_days,
+        pay_at_hotel: settings.pay_at_hotel,
         version: settings.version,
     }
 }
 
-pub fn open_payment_view(open: &Open, hotel: &Hotel, is_awaited: bool) -> OpenPayment {
+fn open_payment_view(app: &App, open: &Open, hotel: &Hotel) -> OpenPayment {
+    let transfer = open.awaited.and_then(|_| app.transfer(open.booking).ok()?);
+    let is_awaited = transfer.as_ref().is_some_and(|transfer| app.awaits(transfer));
+    let claim = transfer.and_then(|transfer| transfer.open_claim());
     OpenPayment {
         booking_id: open.booking.to_string(),
         reference: open.booking.reference(),
@@ -79,6 +84,7 @@ pub fn open_payment_view(open: &Open, hotel: &Hotel, is_awaited: bool) -> OpenPa
         },
         awaited: open.awaited.map(|(amount, _)| Money::new(amount, open.currency)),
         expires_at: open.awaited.map(|(_, until)| instant::local(until, &hotel.zone)),
+        claimed_at: claim.map(|claim| instant::local(claim.at_ms, &hotel.zone)),
         to_refund: Money::new(open.to_refund(), open.currency),
         due: Money::new(open.due(), open.currency),
     }
@@ -92,6 +98,13 @@ impl App {
         Ok(self.open_payments_page(most, rows))
     }
 
+    /// The claims that no hotel has answered, in the same way.
+    pub fn open_claims(&self, paging: &Paging) -> Result<Page<OpenPayment>, Error> {
+        let (after, most) = paging.by_id()?;
+        let rows = self.rows::<Open>(after).filter(|(_, open)| open.is_claimed);
+        Ok(self.open_payments_page(most, rows))
+    }
+
     fn open_payments_page(
         &self,
         most: usize,
@@ -99,9 +112,7 @@ impl App {
     ) -> Page<OpenPayment> {
         let views = rows.filter_map(|(id, open)| {
             let hotel = self.reader().hotel(open.hotel)?;
-            let transfer = open.awaited.and_then(|_| self.transfer(open.booking).ok()?);
-            let is_awaited = transfer.is_some_and(|transfer| self.awaits(&transfer));
-            Some((id.to_be_bytes(), open_payment_view(&open, &hotel, is_awaited)))
+            Some((id.to_be_bytes(), open_payment_view(self, &open, &hotel)))
         });
         cut(most, views)
     }

@@ -50,6 +50,7 @@ const DESK: &[Operation] = &[
     UndoDeskStep,
     ResendConfirmation,
     ConfirmTransfer,
+    RejectClaim,
     RecordPayment,
     RecordRefund,
 ];
@@ -73,6 +74,8 @@ const BOOKING: &[Operation] = &[
     CancelBooking,
     ChangeRoom,
     GiveUpRoom,
+    ClaimTransfer,
+    GetSlip,
     IssueReceipt,
     ListBookingReceipts,
     GetReceipt,

@@ -129,6 +129,11 @@ operations! {
         ListOpenPayments: GET "/v1/hotels/{id}/payments", Managers, [BookingsRead];
         ConfirmTransfer: POST "/v1/bookings/{id}/payment/confirm",
             Managers, [BookingsWrite], WhileSuspended;
+        ClaimTransfer: POST "/v1/bookings/{id}/payment/claim",
+            SignedIn, [BookingsWrite], WhileSuspended;
+        RejectClaim: POST "/v1/bookings/{id}/payment/reject",
+            Managers, [BookingsWrite], WhileSuspended;
+        GetSlip: GET "/v1/bookings/{id}/payment/slip", SignedIn, [BookingsRead];
         RecordPayment: POST "/v1/bookings/{id}/payment/received",
             Managers, [BookingsWrite], WhileSuspended;
         RecordRefund: POST "/v1/bookings/{id}/payment/refunded",
@@ -199,6 +204,7 @@ operations! {
         ListDeadLetters: GET "/v1/admin/dead-letters", Admins, [];
         RetryDeadLetters: POST "/v1/admin/dead-letters/retry", Admins, [];
         ListManualRefunds: GET "/v1/admin/refunds", Admins, [];
+        ListClaims: GET "/v1/admin/claims", Admins, [];
         ReceiveProviderWebhook: POST "/v1/payments/webhooks/{provider}", Open, [];
     }
     "identity" {

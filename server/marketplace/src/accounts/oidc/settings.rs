@@ -5,6 +5,8 @@
 use std::net::IpAddr;
 use std::time::Duration;
 
+use holdfast_api_types::account::check_email;
+use holdfast_api_types::check::Check;
 use holdfast_api_types::secret::Secret;
 use reqwest::Url;
 use serde::Deserialize;
@@ -101,6 +103,7 @@ impl Default for Roles {
 pub struct File {
     mode: Mode,
     pub require_second_factor: Vec<AccountRole>,
+    pub first_admin: Option<String>,
     issuer: Option<String>,
     jwks_url: Option<String>,
     algorithms: Option<Vec<Algorithm>>,
@@ -158,13 +161,19 @@ pub enum Error {
         "identity.require_second_factor is for local accounts; require it at the issuer instead"
     )]
     SecondFactor,
+    #[error("identity.first_admin must be an e-mail address")]
+    FirstAdmin,
 }
 
 impl File {
     /// `None` for the embedded identity.
     pub fn check(self) -> Result<Option<Settings>, Error> {
+        let is_address = |text| Check::one(|check| check_email(text, check)).is_ok();
+        if self.first_admin.as_deref().is_some_and(|it| !is_address(it)) {
+            return Err(Error::FirstAdmin);
+        }
         if self.mode == Mode::Embedded {
-            let others = Self { require_second_factor: Vec::new(), ..self };
+            let others = Self { require_second_factor: Vec::new(), first_admin: None, ..self };
             return if others == Self::default() { Ok(None) } else { Err(Error::NotOidc) };
         }
         if !self.require_second_factor.is_empty() {

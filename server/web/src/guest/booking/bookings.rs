@@ -61,6 +61,8 @@ struct TransferPage<'a> {
     /// The QR code as a `data:` address, while it can be paid.
     code: Option<String>,
     pays_nobody: bool,
+    may_claim: bool,
+    needs_slip: bool,
 }
 
 pub async fn list(ctx: PageContext) -> Answer {
@@ -88,6 +90,7 @@ pub async fn page(ctx: PageContext, Id(id): Id<BookingId>) -> Answer {
     let caller = ctx.may_as_guest(Operation::GetBooking).await?;
     let (booking, stored) = &current_booking(&ctx.state.app, &caller, id).await?;
     let summary = Summary::of(&ctx, &ctx.state.hotel_of(&stored.terms)?, &stored.terms);
+    let by = ctx.state.on_behalf_of(&caller);
     if matches!(booking.status, BookingStatus::AwaitingPayment | BookingStatus::Expired) {
         let until = booking.payment.expires_at.as_deref().unwrap_or_default();
         let svg = booking.payment.qr_svg.as_ref();
@@ -99,9 +102,11 @@ pub async fn page(ctx: PageContext, Id(id): Id<BookingId>) -> Answer {
             code: svg.map(|svg| format!("data:image/svg+xml;base64,{}", STANDARD.encode(svg))),
             pays_nobody: ctx.state.promptpay_payee(&summary.hotel)? == Some(Payee::nobody()),
             summary,
+            may_claim: by.may_claim(id)
+                && Operation::ClaimTransfer.check(&ctx.state, Some(&caller), false).is_ok(),
+            needs_slip: !by.has_verified_address()?,
         });
     }
-    let by = ctx.state.on_behalf_of(&caller);
     let found = by.visible_booking(id).await?;
     let is_own = ctx.state.on_behalf_of(&caller).may_change(&found.booking, &found.hotel);
     let costs = ledger::cancellation_costs(&ctx, &caller, &found, Initiator::Guest);
@@ -129,6 +134,12 @@ fn tone(booking: &BookingView) -> &'static str {
         BookingStatus::Confirmed | BookingStatus::CheckedIn => "good",
         BookingStatus::Cancelled | BookingStatus::NoShow => "bad",
         _ => "",
+    }
+}
+
+impl TransferPage<'_> {
+    fn is_claimed(&self) -> bool {
+        self.booking.payment.claim.as_ref().is_some_and(|claim| !claim.rejected)
     }
 }
 

@@ -79,7 +79,8 @@ pub async fn page(ctx: PageContext, Id(id): Id<HoldId>) -> Answer {
     }
     let until = instant::local(held.expires_ms, &hotel.zone);
     let hold = show_hold(&ctx.state.app, &hotel, &held, status)?;
-    let methods = PaymentMethods::of(&ctx, &hotel, &held.terms)?;
+    let options = ctx.state.on_behalf_of(&caller).payment_options(&hotel, &held.terms)?;
+    let methods = PaymentMethods::of(&ctx, options);
     let summary = Summary::of(&ctx, &hotel, &held.terms);
     if let Some((booking, url)) = card {
         let mut reply = ctx.render(&CardPage {
@@ -189,6 +190,16 @@ impl PageContext {
 impl Page<'_> {
     fn action(&self, verb: &str) -> String {
         format!("/holds/{}/{verb}", self.hold.id.0)
+    }
+
+    /// Where a guest goes on to pay at the hotel.
+    fn account_address(&self) -> String {
+        let again = StayFields::again(self.hold).address();
+        match &self.ctx.user {
+            Some(_) if self.ctx.is_visiting() => again,
+            Some(_) => "/profile".to_owned(),
+            None => format!("/login?next={}", crate::context::encoded(&again)),
+        }
     }
 
     /// What is paid when.

@@ -6,8 +6,7 @@ use holdfast_api_types::booking::BookingBody;
 use holdfast_api_types::error::PaymentError;
 use holdfast_api_types::payment::payee::PROMPTPAY;
 use holdfast_api_types::payment::{Acceptance, PaymentOption};
-use holdfast_engine::catalogue::Hotel;
-use holdfast_engine::hold::Terms;
+use holdfast_engine::booking::AT_HOTEL;
 use holdfast_engine::ids::BookingId;
 use holdfast_marketplace::Error;
 use holdfast_marketplace::bookings::purchase::{Purchase, PurchaseOutcome};
@@ -25,15 +24,23 @@ pub struct PaymentMethods {
     pub offered: Vec<(&'static str, &'static str)>,
     /// Why each of the deployment's other methods does not.
     pub notes: Vec<&'static str>,
+    /// Whether an account with a verified address could pay at the hotel.
+    pub needs_account: bool,
 }
 
 impl PaymentMethods {
-    pub fn of(ctx: &PageContext, hotel: &Hotel, terms: &Terms) -> Result<Self, Problem> {
+    pub fn of(ctx: &PageContext, options: Vec<PaymentOption>) -> Self {
         let mut offered = Vec::new();
         let mut notes = Vec::new();
-        for option in ctx.state.payment_options(hotel, terms)? {
-            let PaymentOption { method, acceptance, has_card_page } = option;
+        let mut needs_account = false;
+        let has_desk = options.iter().any(|option| option.method == AT_HOTEL);
+        for PaymentOption { method, acceptance, has_card_page } in options {
             match method {
+                AT_HOTEL if acceptance == Acceptance::Accepted => {
+                    offered.push((method, ctx.t("At the hotel")));
+                }
+                AT_HOTEL => needs_account = true,
+                PROMPTPAY if has_desk && acceptance == Acceptance::NeedsCard => {}
                 MOCK => offered.push((method, ctx.t("Test card"))),
                 PROMPTPAY => match acceptance {
                     Acceptance::Accepted => offered.push((method, ctx.t("PromptPay (scan a QR code)"))),
@@ -48,7 +55,7 @@ impl PaymentMethods {
                 _ => notes.push(ctx.t("This stay cannot be paid for by card.")),
             }
         }
-        Ok(Self { offered, notes })
+        Self { offered, notes, needs_account }
     }
 
     pub fn has_mock(&self) -> bool {
@@ -75,7 +82,7 @@ impl PaymentMethods {
 
 /// Whether the method is a provider of real cards.
 fn is_card(method: &str) -> bool {
-    method != MOCK && method != PROMPTPAY
+    ![MOCK, PROMPTPAY, AT_HOTEL].contains(&method)
 }
 
 pub async fn book(ctx: PageContext, form: Form) -> Answer {

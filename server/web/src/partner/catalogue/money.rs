@@ -2,6 +2,7 @@
 
 use holdfast_api_types::limits::BALANCE_DAYS_MAX;
 use holdfast_api_types::payment::PaymentSettings;
+use holdfast_api_types::payment::payee::Payee;
 use holdfast_api_types::principal::Role;
 use holdfast_api_types::receipt::{HEAD_OFFICE, SellerBody, SellerView};
 use holdfast_engine::catalogue::Hotel;
@@ -39,6 +40,7 @@ async fn page(ctx: PageContext, Id(id): Id<HotelId>) -> Answer {
     let mut saved = Saved::default();
     saved.each("/promptpay", settings.promptpay);
     saved.each("/balance_days", settings.balance_days);
+    saved.set("/pay_at_hotel", if settings.pay_at_hotel { "yes" } else { "no" });
     let named = Receipts { app: &ctx.state.app, caller: &caller }.seller(id)?;
     let seller = saved_seller(named.seller);
     ctx.render(&Payments {
@@ -48,6 +50,17 @@ async fn page(ctx: PageContext, Id(id): Id<HotelId>) -> Answer {
         settings: Editor::new(&ctx, address(&hotel, "/payments"), saved, Some(settings.version)),
         seller: Editor::new(&ctx, address(&hotel, "/seller"), seller, Some(named.version)),
     })
+}
+
+impl Payments<'_> {
+    fn desk_choices(&self) -> Vec<(String, String)> {
+        let ctx = self.ctx;
+        let choices = [
+            ("no", ctx.t("A card must guarantee the stay")),
+            ("yes", ctx.t("Guests with a verified e-mail address may pay at the hotel")),
+        ];
+        choices.map(|(value, label)| (value.to_owned(), label.to_owned())).into()
+    }
 }
 
 fn saved_seller(seller: Option<SellerView>) -> Saved {
@@ -72,12 +85,13 @@ async fn set_settings(
     let caller = ctx.may_with_password(Operation::SetPaymentSettings, &form, from).await?;
     let mut typed = Typed::new(&ctx, &form, Currency::THB);
     let body = json!({
-        "promptpay": form.optional("/promptpay").map(payee),
+        "promptpay": form.optional("/promptpay").map(Payee::normalise),
         "balance_days": typed.optional("/balance_days", 0..=BALANCE_DAYS_MAX.into()),
+        "pay_at_hotel": form.text("/pay_at_hotel") == "yes",
     });
-    let (promptpay, days) = typed.finish::<PaymentSettings>((), body)?.check()?;
+    let draft = typed.finish::<PaymentSettings>((), body)?.check()?;
     let by = ctx.state.on_behalf_of(&caller);
-    by.set_payment_settings(id, Some(form.version()?), promptpay, days).await?;
+    by.set_payment_settings(id, Some(form.version()?), &draft).await?;
     ctx.done(form.page(), ctx.t("The payment settings are saved."))
 }
 
@@ -93,11 +107,4 @@ async fn set_seller(ctx: PageContext, Id(id): Id<HotelId>, form: Form) -> Answer
     let receipts = Receipts { app: &ctx.state.app, caller: &caller };
     receipts.set_seller(id, Some(form.version()?), &body.check()?).await?;
     ctx.done(form.page(), ctx.t("Your next receipts name this business."))
-}
-
-/// A mobile number as it is dialled in Thailand gets the country's code.
-fn payee(text: &str) -> String {
-    let plain = text.replace([' ', '-'], "");
-    let national = plain.strip_prefix('0').filter(|_| plain.len() == "0812345678".len());
-    national.map_or_else(|| plain.clone(), |number| format!("+66{number}"))
 }

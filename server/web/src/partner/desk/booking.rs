@@ -49,6 +49,8 @@ struct Page<'a> {
     receipt_forms: Vec<ReceiptForm<'a>>,
     /// `None` if the audit trail cannot be read now.
     history: Option<Vec<Event>>,
+    /// As a `data:` address.
+    slip: Option<String>,
 }
 
 /// A step that is confirmed first, with what it does.
@@ -107,6 +109,7 @@ pub async fn page(ctx: PageContext, ids: Path<(String, String)>) -> Answer {
         documents,
         receipt_forms,
         history,
+        slip: by.slip(id).ok().filter(|_| ctx.can(Operation::GetSlip)).map(|slip| slip.image),
     })
 }
 

@@ -44,6 +44,10 @@ pub async fn page(ctx: PageContext, Id(id): Id<HotelId>) -> Answer {
     let work = async move {
         let mut found = ctx.state.hotel_bookings(&hotel, &query);
         if found.items.is_empty() && !query.words.is_empty() {
+            let text = ctx.param("q").unwrap_or_default();
+            if let Some(id) = ctx.state.privacy.reference_at(hotel.ix, &text).await? {
+                return ctx.see(format!("/partner/hotels/{}/bookings/{id}", hotel.id));
+            }
             query.is_similar = true;
             found = ctx.state.hotel_bookings(&hotel, &query);
         }

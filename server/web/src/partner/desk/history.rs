@@ -5,6 +5,7 @@ use holdfast_api_types::principal::Principal;
 use holdfast_engine::catalogue::Hotel;
 use holdfast_engine::ids::{ApiKeyId, BookingId};
 use holdfast_marketplace::audit::view::{AuditRecord, HistoryParams};
+use holdfast_marketplace::payments::claims;
 use holdfast_replication::feed::What;
 use holdfast_replication::feed::record::BookingStatus::{CheckedIn, CheckedOut, Confirmed, NoShow};
 
@@ -62,6 +63,13 @@ fn what(ctx: &PageContext, what: &What) -> Option<&'static str> {
             step_name(ctx, paid.kind.name(), false)
         }
         What::PaymentChanged(paid) if paid.by_hand => ctx.t("Money recorded by hand"),
+        What::PaymentNoted(it) if it.action == claims::AWAITED => return None,
+        What::PaymentNoted(it) if it.action == claims::CLAIMED => {
+            ctx.t("The guest says that it is paid")
+        }
+        What::PaymentNoted(it) if it.action == claims::REJECTED => {
+            ctx.t("The transfer has not arrived")
+        }
         What::PaymentNoted(_) => ctx.t("Transfer or refund noted"),
         _ => return None,
     })

@@ -16,12 +16,27 @@ use crate::prelude::*;
 
 pub fn router() -> Router {
     Router::new()
+        .route("/partner/bookings/{id}", get(open))
         .route("/partner/bookings/{id}/transfer", post(transfer))
+        .route("/partner/bookings/{id}/reject", post(reject))
         .route("/partner/bookings/{id}/received", post(received))
         .route("/partner/bookings/{id}/refunded", post(refunded))
         .route("/partner/bookings/{id}/goodwill", post(goodwill))
         .route("/partner/bookings/{id}/write-off", post(write_off))
         .route("/partner/bookings/{id}/reverse", post(reverse))
+}
+
+/// Where the links in a hotel's mails lead.
+async fn open(ctx: PageContext, Id(id): Id<BookingId>) -> Answer {
+    let caller = ctx.may(Operation::GetBookingHistory).await?;
+    let (view, _) = current_booking(&ctx.state, &caller, id).await?;
+    ctx.see(format!("/partner/hotels/{}/bookings/{id}", view.hotel_id))
+}
+
+async fn reject(ctx: PageContext, Id(id): Id<BookingId>, form: Form) -> Answer {
+    let caller = ctx.may(Operation::RejectClaim).await?;
+    Box::pin(ctx.state.on_behalf_of(&caller).reject_claim(id, form.key(&caller, &())?)).await?;
+    ctx.done(form.page(), ctx.t("The guest is told that the transfer has not arrived."))
 }
 
 async fn transfer(ctx: PageContext, Id(id): Id<BookingId>, form: Form) -> Answer {

@@ -25,6 +25,7 @@ impl Purchase<'_> {
             window_s: CHECKOUT_WINDOW_S,
             guest: guest.sealed.guest,
             guest_key: guest.key,
+            is_claimed: false,
         };
         let checkout = Checkout {
             hold,

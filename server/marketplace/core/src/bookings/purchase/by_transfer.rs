@@ -7,17 +7,18 @@ use std::sync::Arc;
 use holdfast_api_types::error::{Error, PaymentError};
 use holdfast_api_types::gazetteer::Gazetteer;
 use holdfast_api_types::payment::Acceptance;
-use holdfast_engine::Code as Refusal;
 use holdfast_engine::booking::{Booking, Payment, Status};
 use holdfast_engine::catalogue::Hotel;
 use holdfast_engine::command::{Along, AwaitTransfer, Pay};
 use holdfast_engine::hold::Terms;
 use holdfast_engine::ids::BookingId;
 use holdfast_engine::money::{Amount, Currency};
+use holdfast_engine::{Code as Refusal, Feature};
 
 use super::Purchase;
 use crate::app::Applied;
-use crate::payments::by_hand::Open;
+use crate::payments::by_hand::{Open, note};
+use crate::payments::claims::AWAITED;
 use crate::payments::failures::{Failure, Payer};
 use crate::payments::promptpay::{Code, PromptPay};
 use crate::payments::transfer::Transfer;
@@ -62,6 +63,7 @@ impl Purchase<'_> {
             window_s: promptpay.window_s,
             guest: guest.sealed.guest,
             guest_key: guest.key,
+            is_claimed: false,
         };
         let transfer = Transfer {
             code: code.ok_or(PaymentError::MethodNotTaken)?,
@@ -69,6 +71,7 @@ impl Purchase<'_> {
             expires_ms: now + u64::from(promptpay.window_s) * 1_000,
             is_booked: false,
             payments: Vec::new(),
+            claim: None,
             booking: Booking {
                 id,
                 principal: terms.principal,
@@ -96,6 +99,9 @@ impl Purchase<'_> {
             let awaited = Some((amount, transfer.expires_ms));
             Open::change(transaction, &transfer.booking, |open| open.awaited = awaited)?;
             transaction.along(Along::Pay(Pay::Await(wait.clone()).into()));
+            if app.reader().has(Feature::PaymentClaims) {
+                transaction.note(note(app, &transfer.booking, AWAITED, amount)?);
+            }
             transaction.answer(&id);
             Ok(())
         });

@@ -5,33 +5,15 @@
 use holdfast_api_types::error::Error;
 use holdfast_api_types::payment::payee::Payee;
 use holdfast_api_types::payment::{Acceptance, PaymentOption};
+use holdfast_engine::booking::AT_HOTEL;
 use holdfast_engine::catalogue::Hotel;
-use holdfast_engine::hold::{Status, Terms};
+use holdfast_engine::hold::{Status, Strictness, Terms};
 use holdfast_engine::ids::{BookingId, HoldId};
 use holdfast_engine::money::{Amount, Currency};
 
 use crate::app::{App, OnBehalfOf};
 
 impl App {
-    /// Each of the deployment's methods, and whether it can pay for a stay.
-    pub fn payment_options(
-        &self,
-        hotel: &Hotel,
-        terms: &Terms,
-    ) -> Result<Vec<PaymentOption>, Error> {
-        let mut options = Vec::new();
-        for method in self.payments().methods() {
-            let acceptance = match self.payments().provider(method) {
-                None => self.promptpay_acceptance(hotel, terms)?,
-                Some(provider) if provider.takes(terms.currency) => Acceptance::Accepted,
-                Some(_) => Acceptance::NotTaken,
-            };
-            let has_card_page = self.has_card_page(method, terms.currency);
-            options.push(PaymentOption { method, acceptance, has_card_page });
-        }
-        Ok(options)
-    }
-
     pub fn promptpay_acceptance(&self, hotel: &Hotel, terms: &Terms) -> Result<Acceptance, Error> {
         if terms.total == Amount::ZERO {
             return Ok(Acceptance::Accepted);
@@ -57,6 +39,48 @@ impl App {
 }
 
 impl OnBehalfOf<'_> {
+    /// Each of the deployment's methods, and whether it can pay for a stay. Paying at the hotel is
+    /// listed only where the hotel offers it to this guest.
+    pub fn payment_options(
+        self,
+        hotel: &Hotel,
+        terms: &Terms,
+    ) -> Result<Vec<PaymentOption>, Error> {
+        let app = self.app;
+        let mut options = Vec::new();
+        for method in app.payments().methods() {
+            let acceptance = match app.payments().provider(method) {
+                None => app.promptpay_acceptance(hotel, terms)?,
+                Some(provider) if provider.takes(terms.currency) => Acceptance::Accepted,
+                Some(_) => Acceptance::NotTaken,
+            };
+            let has_card_page = app.has_card_page(method, terms.currency);
+            options.push(PaymentOption { method, acceptance, has_card_page });
+        }
+        let acceptance = self.at_hotel_acceptance(hotel, terms)?;
+        if acceptance != Acceptance::NotTaken {
+            options.push(PaymentOption { method: AT_HOTEL, acceptance, has_card_page: false });
+        }
+        Ok(options)
+    }
+
+    /// For a guest. A hold from before the hotel allowed it would not count against the quota.
+    pub(super) fn at_hotel_acceptance(
+        self,
+        hotel: &Hotel,
+        terms: &Terms,
+    ) -> Result<Acceptance, Error> {
+        let is_offered = self.acting().is_guest()
+            && terms.deposit_due() == Amount::ZERO
+            && terms.strictness() != Strictness::None
+            && self.app.payment_settings(hotel)?.pay_at_hotel;
+        Ok(match is_offered {
+            true if self.has_verified_address()? => Acceptance::Accepted,
+            true => Acceptance::NeedsCard,
+            false => Acceptance::NotTaken,
+        })
+    }
+
     /// Stops waiting for the card or the transfer of a hold, if it waits for its guest.
     pub async fn abandon_payment_of_hold(self, id: HoldId) -> Result<(), Error> {
         // Another node may have just begun the payment.

@@ -61,6 +61,12 @@ async fn a_node_that_joined_by_a_snapshot_fetches_the_audit_before_it_answers() 
         nodes.call(1, &["status"]).unwrap()["first_index"].as_u64() > Some(1)
     })
     .await;
+    // Otherwise the new node would fetch the earlier feed, and make its audit trail from that.
+    trail(&first, &hotel).await;
+    assert_eq!(nodes.up.remove(&1).unwrap().stop(), Some(0));
+    fs::remove_dir_all(nodes.data(1).join("log/feed")).unwrap();
+    nodes.start(1);
+    nodes.ready(1).await;
     let address = nodes.extend(2);
     nodes.start(2);
     nodes.call_until_done(1, &["member", "add", "2", &address]).await;
@@ -72,7 +78,6 @@ async fn a_node_that_joined_by_a_snapshot_fetches_the_audit_before_it_answers() 
 
     // Its only source is down: it waits, and does not answer with a part.
     nodes.up.remove(&1).unwrap().kill();
-    damage(&nodes.data(2).join("log/feed/0"));
     damage(&nodes.data(2).join("log/audit"));
     problem(&second.send(&Request::get("/v1/admin/audit")).await.unwrap(), 503, "engine.behind");
     let server = nodes.up.get_mut(&2).unwrap();

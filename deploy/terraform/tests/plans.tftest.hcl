@@ -271,7 +271,7 @@ run "the_waf_lets_files_pass_and_the_cdn_keeps_no_page" {
     condition = alltrue([for path in [
       "/v1/ari", "/v1/uploads/abc", "/v1/hotels/htl_1/inventory/import", "/admin/fx/upload",
       "/partner/hotels/htl_1/import/upload", "/partner/hotels/htl_1/import/spreadsheet", "/partner/hotels/htl_1/photos/upload",
-      "/v1/bookings/bkg_1/payment/claim", "/bookings/bkg_1/claim",
+      "/v1/bookings/bkg_1/payment/claim", "/bookings/bkg_1/claim/upload",
     ] : can(regex(local.file_paths, path))])
     error_message = "The managed rules would block a file."
   }

@@ -9,7 +9,9 @@ import re
 import runpy
 import sys
 import typing
+from importlib import import_module
 from pathlib import Path
+from types import UnionType
 from typing import get_args, get_origin
 
 import stripe
@@ -28,7 +30,7 @@ CLASSES = {
 
 def alternatives(hint):
     """The members of a union, or else the type itself."""
-    if get_origin(hint) is typing.Union:
+    if get_origin(hint) in {typing.Union, UnionType}:
         return [member for part in get_args(hint) for member in alternatives(part)]
     return [hint]
 
@@ -42,7 +44,7 @@ def inside(hint, key):
     """The types that `[key]` has in a value of this type."""
     for part in alternatives(hint):
         if is_typeddict(part):
-            members = get_type_hints(part, localns=vars(typing) | vars(sys.modules[part.__module__]))
+            members = get_type_hints(part, localns=vars(typing) | {"StripeContext": stripe.StripeContext})
             yield from [members[key]] if key in members else []
         elif get_origin(part) is dict or (get_origin(part) is list and key in ("", "0")):
             yield get_args(part)[-1]
@@ -50,12 +52,16 @@ def inside(hint, key):
 
 def takes(kind, name, values):
     """Whether creating an object takes a parameter such as `a[0][b]`, with these values."""
-    hints = [CLASSES[kind].CreateParams]
+    package = import_module(".".join(["stripe.params", *kind.split(".")[:-1]]))
+    hints = [getattr(package, f"{CLASSES[kind].__name__}CreateParams")]
     for key in re.split(r"\[", name.replace("]", "")):
         hints = [found for hint in hints for found in inside(hint, key)]
     parts = [part for hint in hints for part in alternatives(hint)]
     allowed = {word for hint in hints for word in words(hint)} | ({"true", "false"} if bool in parts else set())
-    return str in parts or (int in parts and not values) or (bool(values) and set(values) <= allowed)
+    # The SDK adds `str` to most lists of words, for those of later versions. An empty word only unsets a value.
+    if allowed - {""}:
+        return bool(values) and set(values) <= allowed
+    return str in parts or (int in parts and not values)
 
 
 def statuses(kind):

@@ -138,6 +138,57 @@ run "a_secret_among_the_settings_is_refused" {
   expect_failures = [var.options]
 }
 
+run "promptpay_without_an_id_is_warned_of" {
+  command = plan
+  module {
+    source = "./modules/marketplace"
+  }
+
+  # The mock has no DKIM tokens.
+  override_module {
+    target  = module.identity
+    outputs = { issuer = "https://id.example.com", client_id = "pages", user_pool_id = "pool", sender = "a@example.com" }
+  }
+
+  variables {
+    voters               = { instance_type = "t3.medium", volume_gib = 50 }
+    database             = { instance_class = "db.t4g.micro", multi_az = true }
+    payment_providers    = ["promptpay"]
+    strict               = true
+    requests_per_address = 100
+    options              = { database_authority_pem = "PEM" }
+  }
+
+  expect_failures = [check.promptpay_id]
+}
+
+run "the_promptpay_id_reaches_the_nodes" {
+  command = plan
+  module {
+    source = "./modules/marketplace"
+  }
+
+  # The mock has no DKIM tokens.
+  override_module {
+    target  = module.identity
+    outputs = { issuer = "https://id.example.com", client_id = "pages", user_pool_id = "pool", sender = "a@example.com" }
+  }
+
+  variables {
+    voters               = { instance_type = "t3.medium", volume_gib = 50 }
+    database             = { instance_class = "db.t4g.micro", multi_az = true }
+    payment_providers    = ["promptpay"]
+    strict               = true
+    requests_per_address = 100
+    options              = { database_authority_pem = "PEM", promptpay_id = "0812345678" }
+  }
+
+  assert {
+    condition     = local.settings.HOLDFAST_PAYMENTS_PROMPTPAY_ID == "0812345678"
+    error_message = "Without the id, the nodes' settings fail `holdfast config check --production`."
+  }
+}
+
 run "readiness_routes_and_never_ends_a_task" {
   command = plan
   module {

@@ -14,6 +14,8 @@ locals {
   # Releases before 0.3.0 refuse this variable, even if it is false.
   strict = var.strict ? { HOLDFAST_LIMITS_STRICT = "true" } : {}
 
+  promptpay = var.options.promptpay_id == null ? {} : { HOLDFAST_PAYMENTS_PROMPTPAY_ID = var.options.promptpay_id }
+
   identity = var.options.accounts == "cognito" ? {
     HOLDFAST_IDENTITY_MODE              = "oidc"
     HOLDFAST_IDENTITY_ISSUER            = module.identity.issuer
@@ -48,7 +50,7 @@ locals {
     # The defaults of these two would together fill a small volume.
     HOLDFAST_AUDIT_MAX_MIB = tostring(var.voters.volume_gib * 256)
     HOLDFAST_FEED_MAX_MIB  = tostring(var.voters.volume_gib * 64)
-  }, local.identity, local.strict, var.options.settings)
+  }, local.identity, local.strict, local.promptpay, var.options.settings)
 
   secrets = merge({
     HOLDFAST_CLUSTER_SIGNING_KEY    = module.secrets.arns.signing-key
@@ -58,6 +60,17 @@ locals {
     HOLDFAST_MIRROR_PASSWORD        = module.database.mirror.password_arn
     HOLDFAST_MIRROR_REPORT_PASSWORD = module.secrets.arns.report-password
   }, var.options.secrets)
+}
+
+# The rule of `holdfast config check --production`. It only warns, because a marketplace may already run without the id.
+check "promptpay_id" {
+  assert {
+    condition = (
+      !var.strict || local.settings.HOLDFAST_PAYMENTS_PROVIDERS != "promptpay" ||
+      contains(keys(merge(local.settings, var.options.secrets)), "HOLDFAST_PAYMENTS_PROMPTPAY_ID")
+    )
+    error_message = "No guest can pay at a hotel that has not entered its own PromptPay number. Set promptpay_id in options."
+  }
 }
 
 locals {

@@ -71,6 +71,7 @@ variable "options" {
     sign_up_mail_by_ses    = optional(bool, false)
     restores               = optional(list(object({ generation = number, at = optional(string, "latest") })), [])
     probe_key              = optional(string)
+    promptpay_id           = optional(string)
     database_authority_pem = optional(string)
     collector_image        = optional(string, "public.ecr.aws/aws-observability/aws-otel-collector:v0.43.3")
 

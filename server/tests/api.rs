@@ -17,7 +17,7 @@ mod languages;
 mod mail;
 mod metrics;
 mod names;
-mod oidc;
+pub mod oidc;
 mod onboarding;
 mod operators;
 mod order;

@@ -140,6 +140,15 @@ impl LogClock {
         reading.floor_ms = reading.floor_ms.max(applied_ms);
     }
 
+    /// Takes note that the leader's log time is at most this. A node that has started with its wall
+    /// clock ahead would otherwise keep that time, and never see a skew.
+    pub fn hold_back(&self, most_ms: u64) {
+        let mut reading = self.reading.lock();
+        if self.advance(&mut reading) >= most_ms.saturating_add(CLOCK_SKEW_ALARM_MS) {
+            reading.now_us = most_ms.saturating_mul(1_000);
+        }
+    }
+
     /// The stamp of the next entry, in milliseconds. It is never below an earlier stamp or applied
     /// log time.
     pub fn stamp(&self) -> u64 {

@@ -314,6 +314,9 @@ fn config(group: u16, timers: Timers) -> Result<Config, openraft::ConfigError> {
         // Every start has an election, whose first entry commits the whole log. The stored commit
         // position may be older than what was acknowledged.
         enable_leader_restore: Some(false),
+        // A follower that an operator has put back from a copy of its disk gets its entries again.
+        // In the simulation, only a bug loses acknowledged entries.
+        allow_log_reversion: Some(!cfg!(holdfast_sim)),
         ..Config::default()
     };
     config.validate()

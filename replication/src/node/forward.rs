@@ -109,10 +109,13 @@ impl Forwarder {
             loop {
                 let asked = self.replica.time.elapsed();
                 // Without a leader the age grows, as it should.
-                if let Ok(point) = self.confirm_read_index(asked).await
-                    && answered.send((point.index, asked)).await.is_err()
-                {
-                    return;
+                if let Ok(point) = self.confirm_read_index(asked).await {
+                    let took = self.replica.time.elapsed().saturating_sub(asked);
+                    let took_ms = u64::try_from(took.as_millis()).unwrap_or(u64::MAX);
+                    self.replica.clock.hold_back(point.now_ms.saturating_add(took_ms));
+                    if answered.send((point.index, asked)).await.is_err() {
+                        return;
+                    }
                 }
                 self.replica.time.sleep(CONFIRM_EVERY).await;
             }

@@ -1,5 +1,6 @@
-//! The log of a node during an orderly stop: nothing that would alarm an operator.
+//! The log of a node during an orderly stop: nothing that would alarm an operator. Also a stop to copy a disk.
 
+use std::process::Command;
 use std::time::Duration;
 
 use holdfast_testkit::soak::sized;
@@ -75,4 +76,26 @@ fn no_orderly_stop_of_a_standalone_node_logs_an_error() {
     let data = tempfile::tempdir().unwrap();
     is_quiet(&stop(Server::start(data.path())));
     is_quiet(&stop(Server::start(data.path())));
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "ci: runs a cluster"]
+async fn a_follower_that_is_put_back_from_an_older_copy_of_its_disk_catches_up() {
+    let mut nodes = three().await;
+    let node = nodes.follower().await;
+    let (data, copy) = (nodes.data(node), nodes.data(node).with_extension("copy"));
+    let writes = through_others(&nodes, node, 0);
+    stop(nodes.up.remove(&node).unwrap());
+    assert!(Command::new("cp").arg("-a").args([&data, &copy]).status().unwrap().success());
+    nodes.start(node);
+    writes.some(20).await;
+    writes.stop().await;
+    nodes.digests_agree().await;
+
+    stop(nodes.up.remove(&node).unwrap());
+    std::fs::remove_dir_all(&data).unwrap();
+    std::fs::rename(&copy, &data).unwrap();
+    nodes.start(node);
+    nodes.all_ready().await;
+    nodes.digests_agree().await;
 }

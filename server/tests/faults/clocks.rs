@@ -1,6 +1,9 @@
 //! Wall clocks that jump, on the leader and on a follower.
 
+use std::process::Command;
+
 use holdfast_server::clock;
+use holdfast_testkit::server::binary;
 use jiff::Timestamp;
 
 use crate::faults::nodes::{Nodes, until};
@@ -62,7 +65,7 @@ async fn a_jump_of_the_wall_clock_does_not_move_log_time_or_end_holds() {
 }
 
 /// A node whose clock is ten years ahead refuses to start. One that is a day behind starts and
-/// follows the log.
+/// follows the log, and one that is some days ahead is reported.
 async fn starts_with_a_wrong_clock(trial: &mut Trial, orders: &Orders) {
     let node = trial.nodes.follower().await;
     trial.nodes.up.remove(&node).unwrap().kill();
@@ -73,5 +76,14 @@ async fn starts_with_a_wrong_clock(trial: &mut Trial, orders: &Orders) {
     trial.nodes.start(node);
     trial.nodes.ready(node).await;
     log_is_right(&trial.nodes, node).await;
+    trial.nodes.up.remove(&node).unwrap().kill();
+    orders.wall_clock_ms(node, 20 * DAY_MS);
+    trial.nodes.start(node);
+    until("the doctor names its clock", async || {
+        let mut doctor = Command::new(binary());
+        doctor.args(["admin", "doctor", "--data-dir"]).arg(trial.nodes.data(node));
+        String::from_utf8_lossy(&doctor.output().unwrap().stdout).contains("its clock differs")
+    })
+    .await;
     orders.mend(node);
 }

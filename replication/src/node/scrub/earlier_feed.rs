@@ -1,7 +1,9 @@
 //! Fetches the blocks of the feed before this node's first one. A start drops the blocks before a
 //! damaged one, and a new node begins with those of a snapshot.
 //!
-//! **Invariant**: until the other members have been asked, no reader learns where the feed begins.
+//! **Invariant**: until the other members have answered, or [`EARLIER_FEED_WAIT_MAX`] has passed, no
+//! client is told that earlier changes are gone. The audit trail and the mirror do not wait, because
+//! they have other sources.
 
 use super::Pace;
 use crate::Node;

@@ -7,6 +7,8 @@ use std::io::{self, IsTerminal, Write};
 use std::path::{Path, PathBuf, absolute};
 
 use anyhow::{Context, bail, ensure};
+use holdfast_api_types::account::check_email;
+use holdfast_api_types::check::Check;
 use holdfast_api_types::payment::payee::Payee;
 use toml::Value;
 
@@ -81,32 +83,40 @@ fn review(file: &Path) -> anyhow::Result<Vec<Finding>> {
 }
 
 fn configuration(args: Args, dir: &Path) -> anyhow::Result<String> {
-    let url = answer(args.url, "--url", "The address of the pages (https://hotels.example.com)")?;
-    let url = if url.contains("://") { url } else { format!("https://{url}") };
-    let admin = answer(args.admin, "--admin", "The e-mail address of the first admin")?;
-    let from = answer(args.mail_from, "--mail-from", "The e-mail address that sends the mails")?;
+    let url =
+        answer(args.url, "--url", "The address of the pages (https://hotels.example.com)", site)?;
+    let admin = answer(args.admin, "--admin", "The e-mail address of the first admin", email)?;
+    let from =
+        answer(args.mail_from, "--mail-from", "The e-mail address that sends the mails", email)?;
     let from = match args.name {
         Some(name) => format!("\"{}\" <{from}>", name.trim().replace(['"', '\\'], "")),
         None => from,
     };
-    let smtp = answer(args.smtp, "--smtp", "The mail server (smtp://user@mail.example.com:587)")?;
+    let smtp = answer(
+        args.smtp,
+        "--smtp",
+        "The mail server (smtp://user@mail.example.com:587)",
+        mail_server,
+    )?;
     let password_file = match args.smtp_password_file {
-        None if smtp.contains('@') => {
-            Some(answer(None, "--smtp-password-file", "A file with that user's password")?.into())
-        }
+        None if smtp.contains('@') => Some(
+            answer(
+                None,
+                "--smtp-password-file",
+                "A file with that user's password",
+                existing_file,
+            )?
+            .into(),
+        ),
         given => given,
     };
     let password = match password_file {
         Some(file) => format!("password_file = {}\n", quoted(&absolute(file)?.display())),
         None => String::new(),
     };
-    let backup = answer(args.backup, "--backup", "Where backups go (s3://bucket, or a directory)")?;
-    let backup = if backup.contains("://") {
-        backup
-    } else {
-        format!("file://{}", absolute(backup)?.display())
-    };
-    let payee = answer(args.promptpay, "--promptpay", "Your PromptPay number or tax id")?;
+    let question = "Where backups go (s3://bucket, or a directory)";
+    let backup = answer(args.backup, "--backup", question, |text| backup_place(text, dir))?;
+    let payee = answer(args.promptpay, "--promptpay", "Your PromptPay number or tax id", payee)?;
     Ok(format!(
         r#"# `holdfast config reference` explains every key.
 data_dir = {data}
@@ -136,11 +146,11 @@ promptpay.id = {payee}
 to = {backup}
 "#,
         data = quoted(&dir.join("data").display()),
-        url = quoted(&url.trim_end_matches('/')),
+        url = quoted(&url),
         admin = quoted(&admin),
         from = quoted(&from),
         smtp = quoted(&smtp),
-        payee = quoted(&Payee::normalise(&payee)),
+        payee = quoted(&payee),
         backup = quoted(&backup),
     ))
 }
@@ -149,13 +159,68 @@ fn quoted(text: &impl ToString) -> Value {
     Value::String(text.to_string())
 }
 
-/// The flag's value, or else the next line of standard input.
-fn answer(given: Option<String>, flag: &str, question: &str) -> anyhow::Result<String> {
-    let mut text = given.unwrap_or_default();
-    while text.trim().is_empty() {
-        ensure!(io::stdin().is_terminal(), "{flag} is missing: {question}");
-        write!(io::stderr(), "{question}: ")?;
-        ensure!(io::stdin().read_line(&mut text)? > 0, "{flag} is missing: {question}");
+/// The flag's value as `check` gives it. Without the flag, it asks until `check` accepts the answer.
+fn answer(
+    given: Option<String>,
+    flag: &str,
+    question: &str,
+    check: impl Fn(&str) -> anyhow::Result<String>,
+) -> anyhow::Result<String> {
+    if let Some(text) = given {
+        return check(text.trim()).with_context(|| format!("{flag} is wrong"));
     }
-    Ok(text.trim().to_owned())
+    ensure!(io::stdin().is_terminal(), "{flag} is missing: {question}");
+    loop {
+        write!(io::stderr(), "{question}: ")?;
+        let mut text = String::new();
+        ensure!(io::stdin().read_line(&mut text)? > 0, "{flag} is missing: {question}");
+        match check(text.trim()) {
+            Ok(checked) => return Ok(checked),
+            Err(error) => writeln!(io::stderr(), "That is not usable: {error}.")?,
+        }
+    }
+}
+
+fn site(text: &str) -> anyhow::Result<String> {
+    let host = text.strip_prefix("https://").unwrap_or(text).trim_end_matches('/');
+    let is_host = !host.is_empty() && !host.contains(['/', ' ']);
+    ensure!(is_host, "it must be an https address without a path");
+    Ok(format!("https://{host}"))
+}
+
+fn email(text: &str) -> anyhow::Result<String> {
+    let email = Check::one(|check| check_email(text, check)).ok();
+    let is_whole = |email: &String| email.rsplit('@').next().is_some_and(|it| it.contains('.'));
+    email.filter(is_whole).context("it must be an e-mail address such as pim@example.com")
+}
+
+fn mail_server(text: &str) -> anyhow::Result<String> {
+    let is_url = text.starts_with("smtp://") || text.starts_with("smtps://");
+    ensure!(is_url, "it must begin with smtp:// or smtps://");
+    Ok(text.to_owned())
+}
+
+fn existing_file(text: &str) -> anyhow::Result<String> {
+    ensure!(Path::new(text).is_file(), "there is no such file");
+    Ok(text.to_owned())
+}
+
+/// A relative path is refused, because `s3:/bucket` and `~/backup` would pass for one.
+fn backup_place(text: &str, dir: &Path) -> anyhow::Result<String> {
+    if text.starts_with("s3://") {
+        return Ok(text.to_owned());
+    }
+    let path = Path::new(text.strip_prefix("file://").unwrap_or(text));
+    ensure!(path.is_absolute(), "it must be s3://bucket/prefix, or a path that begins with /");
+    ensure!(!path.starts_with(dir.join("data")), "a backup must not lie among the node's own data");
+    Ok(format!("file://{}", path.display()))
+}
+
+fn payee(text: &str) -> anyhow::Result<String> {
+    let payee = Payee::normalise(text);
+    ensure!(
+        payee.parse::<Payee>().is_ok(),
+        "it must be a Thai mobile number, or a tax id of 13 digits"
+    );
+    Ok(payee)
 }

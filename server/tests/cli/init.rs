@@ -48,14 +48,18 @@ fn it_writes_what_the_production_check_accepts_and_overwrites_nothing() {
 #[test]
 fn a_missing_or_wrong_answer_is_named_and_leaves_no_file() {
     let dir = tempfile::tempdir().unwrap();
+    let among_data = dir.path().join("data/backup");
     for (flag, value, named) in [
         ("--url", None, "--url"),
-        ("--url", Some("http://hotels.example.com"), "pages.url"),
-        ("--admin", Some("pim"), "identity.first_admin"),
-        ("--mail-from", Some("nobody"), "mail.from"),
+        ("--url", Some("http://hotels.example.com"), "--url"),
+        ("--admin", Some("pim@example"), "--admin"),
+        ("--mail-from", Some("nobody"), "--mail-from"),
+        ("--smtp", Some("mail.example.com"), "smtp://"),
         ("--smtp", Some("smtp://user@mail.example.com"), "--smtp-password-file"),
-        ("--backup", Some("ftp://example.com"), "backup.to"),
-        ("--promptpay", Some("02 123 4567"), "payments.promptpay.id"),
+        ("--backup", Some("s3:/bucket/prefix"), "s3://bucket"),
+        ("--backup", Some("~/backup"), "begins with /"),
+        ("--backup", among_data.to_str(), "own data"),
+        ("--promptpay", Some("02 123 4567"), "--promptpay"),
     ] {
         let refused = init(dir.path(), flag, value);
         assert!(text(&refused.stderr).contains(named), "{flag}: {}", text(&refused.stderr));

@@ -288,6 +288,15 @@ tests:
 
   - interval: 1m
     input_series:
+      - {series: 'holdfast_payment_differences{instance="good"}', values: '1x60 0x30'}
+      - {series: 'holdfast_payment_differences{instance="bad"}', values: '0x60 1x30'}
+    promql_expr_test:
+      - expr: count by (instance) (ALERTS{alertname="HoldfastPaymentsDiffer", alertstate="firing"})
+        eval_time: 80m
+        exp_samples: [{labels: '{instance="bad"}', value: 1}]
+
+  - interval: 1m
+    input_series:
       - {series: 'holdfast_probe_success{instance="good"}', values: '1x78 0 0 1x9'}
       - {series: 'holdfast_probe_success{instance="bad"}', values: '1x70 0x20'}
     promql_expr_test:

@@ -312,6 +312,14 @@ groups:
           guests: Guests are charged or refunded late.
           action: Find the bookings in the leader's log, and check the payment provider.
 
+      - alert: HoldfastPaymentsDiffer
+        expr: holdfast_payment_differences > 0
+        labels: {severity: ticket}
+        annotations:
+          summary: "The daily comparison has found payments or refunds that differ from Stripe's."
+          guests: A guest may have paid without a booking, or lack a refund.
+          action: List them with `GET /v1/admin/payments/differences`, and look at each in Stripe's dashboard.
+
       - alert: HoldfastProbeFailing
         expr: holdfast_probe_success == 0
         for: 150s

@@ -93,6 +93,16 @@ impl Reader {
         let Some(hotel) = guard.as_ref().and_then(|guard| guard.as_ref()) else {
             return Err(Code::NotFound.into());
         };
+        self.calendar_of(hotel, span, now)
+    }
+
+    /// The same for the span's hotel, which may lack some of its offerings.
+    pub fn calendar_of(
+        &self,
+        hotel: &Hotel,
+        span: Span,
+        now: LogTimeMs,
+    ) -> Result<Vec<Day>, Refusal> {
         let Some((first, end)) = self.window() else { return Err(Code::NotConfigured.into()) };
         let count = u32::from(span.to.0) + 1;
         let days = count.saturating_sub(u32::from(span.from.0));

@@ -113,6 +113,16 @@ impl Reader {
         let Some(hotel) = guard.as_ref().and_then(|guard| guard.as_ref()) else {
             return Err(Code::NotFound.into());
         };
+        self.explain_at(hotel, ask, now)
+    }
+
+    /// The same for the request's hotel, which may lack some of its offerings.
+    pub fn explain_at(
+        &self,
+        hotel: &Hotel,
+        ask: &ExplainRequest<'_>,
+        now: LogTimeMs,
+    ) -> Result<Explanation, Refusal> {
         stay::check_dates(&self.shared, hotel, ask.stay, now)?;
         let promotion = self.promotion(ask.promo, &Moment::new(ask.stay, hotel, now));
         let can_be_had = hotel.status == HotelStatus::Live && promotion.is_good_for_some_stay();

@@ -66,6 +66,8 @@ pub enum Feature {
     AccountSecurity,
     /// Hotels are told of PromptPay codes, a guest's claim to have paid keeps the rooms, and guests pay at the hotel.
     PaymentClaims,
+    /// The people of an external issuer have accounts, and admins are mailed what waits for them.
+    IssuerAccounts,
 }
 
 impl Feature {
@@ -98,7 +100,8 @@ impl Feature {
             | Self::KeyFingerprint
             | Self::NetworkQuota
             | Self::AccountSecurity
-            | Self::PaymentClaims => Rules(3),
+            | Self::PaymentClaims
+            | Self::IssuerAccounts => Rules(3),
         }
     }
 }

@@ -11,5 +11,5 @@ mod summary;
 pub use area::{Area, distance_m};
 pub use page::Page;
 pub use places::Places;
-pub use query::{Comparison, Filters, Found, Named, Query, Sort};
+pub use query::{Comparison, Filters, Found, Named, Payable, Query, Sort};
 pub(crate) use summary::Summaries;

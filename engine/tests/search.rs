@@ -170,7 +170,7 @@ proptest! {
         let total_of = |id: &HotelId| cheapest.iter().find(|it| it.1 == *id).map(|it| it.0);
         let totals: Vec<_> = ids.iter().map(total_of).collect();
         for _ in 0..2 {
-            let named = world.reader.search_named(&asked, &ids).items;
+            let named = world.reader.search_named(&asked, &|_, _| true, &ids).items;
             let named: Vec<_> = named.iter().map(|it| it.as_ref().map(|it| it.1.total.0)).collect();
             prop_assert_eq!(&named, &totals);
         }

@@ -252,6 +252,7 @@ async fn start_parts(mut config: Config, on_progress: Option<OnProgress>) -> Res
     app.set_policy(Policy {
         is_strict: config.limits.strict,
         second_factor: config.second_factor.clone(),
+        has_no_visitors: config.oidc.as_ref().is_some_and(|it| !it.everyone_is_guest),
     });
     let resources = Resources {
         lanes,

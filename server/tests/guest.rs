@@ -62,7 +62,7 @@ mod sheets;
 mod stripe;
 mod support_calls;
 mod teams;
-mod test_node;
+pub mod test_node;
 mod today;
 mod transfers;
 mod undoing;

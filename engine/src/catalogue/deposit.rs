@@ -28,6 +28,12 @@ impl Deposit {
         }
     }
 
+    /// Whether nothing is due at booking, whatever the price.
+    #[must_use]
+    pub const fn is_nothing(self) -> bool {
+        matches!(self, Self::PercentBp(0) | Self::Nights(0) | Self::Fixed(Amount(0)))
+    }
+
     /// What is due of `total` if the nights cost `nightly`: within `0..=total`.
     #[must_use]
     pub fn due(self, total: Amount, nightly: &[Amount]) -> Amount {

@@ -33,19 +33,28 @@ use crate::rates::RateWord;
 use crate::state::Reader;
 use crate::stay::{self, Moment, Open, Rooms, is_barred_by_clock};
 
+/// Whether a guest has a way to pay for an offering of a hotel. A search leaves out the others.
+pub type Payable<'a> = &'a dyn Fn(&Entry, &Offering) -> bool;
+
 impl Reader {
     /// Answers a search from the current cells and rate words. Hotels that are not live, or where
     /// nothing can be booked, are left out. Prices are compared in baht, without reference rates.
     #[must_use]
     pub fn search(&self, query: &Query) -> Page {
-        self.search_by(query, Comparison::BAHT, usize::MAX)
+        self.search_by(query, Comparison::BAHT, &|_, _| true, usize::MAX)
     }
 
     /// As [`Self::search`], with prices compared in a currency of the caller's choice. It reads the
     /// calendars of about `most` hotels at most.
     #[must_use]
-    pub fn search_by(&self, query: &Query, comparison: Comparison<'_>, most: usize) -> Page {
-        self.answer(query, comparison, |asked| {
+    pub fn search_by(
+        &self,
+        query: &Query,
+        comparison: Comparison<'_>,
+        payable: Payable<'_>,
+        most: usize,
+    ) -> Page {
+        self.answer(query, comparison, payable, |asked| {
             let nights = self.summaries_for(asked);
             let lists = self.shared.places.for_budget(query.area, most);
             let (chunks, is_partial) = asked.within_budget(&lists, most);
@@ -66,6 +75,7 @@ impl Reader {
         &self,
         query: &Query,
         comparison: Comparison<'_>,
+        payable: Payable<'_>,
         look: impl FnOnce(&SearchRequest<'_>) -> T,
     ) -> Option<T> {
         // Outside the window, the slots of a calendar belong to other nights.
@@ -78,6 +88,7 @@ impl Reader {
         let span = self.shared.rates.span(query.stay.check_in, query.stay.nights() + 1);
         let asked = SearchRequest {
             query,
+            payable,
             taxes: &taxes,
             span: &span,
             home_is_past: OnceCell::new(),
@@ -205,6 +216,7 @@ impl Reader {
             let best = if offering.tax_inclusive { inclusive } else { exclusive };
             if best.is_none_or(|best| sum < best.sum)
                 && (!query.filters.free_cancellation || self.is_free_still(query, hotel, offering))
+                && (asked.payable)(candidate.entry, offering)
             {
                 *best = Some(Least { at, rooms, sum });
             }
@@ -306,6 +318,7 @@ const EASTMOST_MS: u64 = 16 * 3_600_000;
 /// A search with the data that it needs.
 struct SearchRequest<'a> {
     query: &'a Query,
+    payable: Payable<'a>,
     taxes: &'a Table,
     /// The nights and the date of departure.
     span: &'a Span,

@@ -38,7 +38,7 @@ fn row_of_hotels(east_e6: fn(i32) -> i32) -> (World, Query) {
 
 fn search(world: &World, query: &Query, most: usize) -> Page {
     let comparison = Comparison { currency: Currency::THB, conversion: &|_| None };
-    world.reader.search_by(query, comparison, most)
+    world.reader.search_by(query, comparison, &|_, _| true, most)
 }
 
 #[test]

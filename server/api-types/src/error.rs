@@ -167,6 +167,8 @@ pub enum PaymentError {
     MethodUnknown(Vec<&'static str>),
     /// The method cannot pay this hotel: not in its currency, or without a payee.
     MethodNotTaken,
+    /// A guest who pays at the hotel asks for a plan with a deposit.
+    NeedsDeposit,
     /// The caller has asked for too many PromptPay codes today.
     TooManyCodes { retry_after_s: u32 },
     /// Too many of the caller's cards were declined, or too many payments from its network have failed.

@@ -2,6 +2,7 @@
 //! (docs/guides/payments.md).
 
 pub mod claim;
+pub mod marketplace;
 pub mod payee;
 
 use holdfast_engine::booking::AT_HOTEL;
@@ -58,6 +59,8 @@ enum PaymentMethod {
     Stripe,
     Promptpay,
     AtHotel,
+    /// PromptPay on Stripe's page, which needs `return_url`.
+    StripePromptpay,
 }
 
 /// The payment methods of this deployment, for one hold.
@@ -99,7 +102,11 @@ impl PaymentBody {
                 check.fault(pointer, "field.range", detail);
             }
         }
-        let is_card = self.method != payee::PROMPTPAY && self.method != AT_HOTEL;
+        let is_card =
+            ![payee::PROMPTPAY, payee::STRIPE_PROMPTPAY, AT_HOTEL].contains(&&*self.method);
+        if self.method == payee::STRIPE_PROMPTPAY && self.return_url.is_none() {
+            check.fault("/payment/return_url", "field.required", "required with this method");
+        }
         if is_card && self.token.is_none() && self.return_url.is_none() {
             check.fault("/payment/token", "field.required", "required with this method");
         }

@@ -81,7 +81,7 @@ pub struct Principal {
 /// How a principal has proved who it is.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub enum Credential {
-    /// A token from the command line or from an external issuer. A partner has an owner's rights.
+    /// A token from the command line, or of an issuer's user who has no account. A partner has an owner's rights.
     #[default]
     Token,
     /// The access token of a signed-in user.
@@ -89,6 +89,14 @@ pub enum Credential {
         id: SessionId,
         /// Whether the user is an owner of the organisation, as opposed to staff.
         is_owner: bool,
+    },
+    /// The external issuer's token of somebody who has an account here.
+    Issuer {
+        /// It differs from the user's id only if the issuer's claims give the role.
+        account: UserId,
+        is_owner: bool,
+        /// The log index that was applied before the account was read.
+        as_of: u64,
     },
     /// An API key, whose id is the subject. A partner's user id has the digits of that id; an
     /// agent has the same user id with every key.
@@ -170,6 +178,20 @@ impl Principal {
     /// The session, for a signed-in user.
     pub fn session(&self) -> Option<SessionId> {
         if let Credential::Session { id, .. } = self.credential { Some(id) } else { None }
+    }
+
+    /// The account, for a user who has signed in here or at the external issuer.
+    pub fn account(&self) -> Option<UserId> {
+        match self.credential {
+            Credential::Session { .. } => Some(self.user),
+            Credential::Issuer { account, .. } => Some(account),
+            _ => None,
+        }
+    }
+
+    /// The id of its account, or else of its user.
+    pub fn own_id(&self) -> UserId {
+        self.account().unwrap_or(self.user)
     }
 
     /// The id of the user or API key that acts, for the audit trail.

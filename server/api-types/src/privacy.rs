@@ -7,6 +7,7 @@ use crate::account::{SessionView, UserView};
 use crate::booking::BookingView;
 use crate::hold::HoldView;
 use crate::organisation::Rank;
+use crate::payment::claim::SlipView;
 use crate::receipt::ReceiptView;
 use crate::saved_search::SavedSearchView;
 use crate::waitlist::WaitlistView;
@@ -17,7 +18,7 @@ pub struct ExportView {
     /// When this document was made.
     #[schema(format = DateTime)]
     pub exported_at: String,
-    /// Your account; `null` for a token of the command line or of an external issuer.
+    /// Your account; `null` for a token of the command line, or an issuer's user without a verified address.
     pub user: Option<UserView>,
     /// Whether your account has a second factor. Its secret is never shown again.
     pub totp_enabled: bool,
@@ -45,6 +46,10 @@ pub struct ExportView {
     pub saved_searches: Vec<SavedSearchView>,
     /// Open invitations to your address, if it is verified.
     pub invitations: Vec<InvitedView>,
+    /// The slips of your PromptPay claims that no hotel has answered yet.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    #[schema(required = false, max_items = 64)]
+    pub slips: Vec<SlipView>,
 }
 
 /// An invitation that you have received.

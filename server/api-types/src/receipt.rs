@@ -141,6 +141,10 @@ pub struct ReceiptView {
     /// When it was issued, in the hotel's time.
     #[schema(format = DateTime)]
     pub issued_at: String,
+    /// When the last of its money came. Credit notes and receipts of earlier releases lack it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    #[schema(format = DateTime, nullable = false)]
+    pub paid_at: Option<String>,
     pub hotel_id: String,
     /// The hotel's name then.
     pub hotel_name: Text,

@@ -1,8 +1,8 @@
 //! Who is asking: accounts, sessions, teams of organisations, API keys, and the keys that sign
 //! tokens.
 //!
-//! All of it is in the replicated registry, so every node knows it. [`oidc`] is for accounts that
-//! an external issuer keeps.
+//! All of it is in the replicated registry, so every node knows it. [`oidc`] reads the tokens of
+//! an external issuer.
 //!
 //! **Invariant:** no password, token or API key is stored, except in a mail that waits to be sent.
 //! That, addresses and names are stored only encrypted.
@@ -11,6 +11,7 @@ mod agent_keys;
 pub mod api_keys;
 mod assignments;
 mod authenticate;
+mod enrolment;
 mod erasure;
 mod first_admin;
 pub mod limits;

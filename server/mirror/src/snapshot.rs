@@ -5,6 +5,7 @@
 use holdfast_engine::ids::{HotelIx, RatePlanIx, RoomTypeIx};
 use holdfast_engine::{Night, Reader};
 use holdfast_marketplace::accounts::users::User;
+use holdfast_marketplace::payments::late_steps;
 use holdfast_marketplace::registry::ids_of;
 use holdfast_replication::{Node, ScanError, Scanned};
 use tokio::sync::mpsc;
@@ -71,7 +72,10 @@ impl Chunks {
                 Scanned::Hold(it) => {
                     self.rows.hold(Action::Insert, it.terms.id, &HoldRow::of(live, it));
                 }
-                Scanned::Booking(it) => self.rows.booking(Action::Insert, live, it),
+                Scanned::Booking(it) => {
+                    let updated = late_steps::updated(live, it);
+                    self.rows.booking(Action::Insert, live, updated.as_ref().unwrap_or(it));
+                }
             }
             self.send_from(CHUNK_BYTES)
         })?;

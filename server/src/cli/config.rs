@@ -28,10 +28,21 @@ pub enum Call {
     },
     /// Print a configuration file with every key, its meaning and its default
     Reference,
+    /// Pay, capture and refund 20 baht in your Stripe sandbox, with the test key of a configuration
+    TryStripe {
+        /// A TOML file [default: $HOLDFAST_CONFIG, or none]
+        file: Option<PathBuf>,
+    },
 }
 
 /// `false` if the configuration is valid, but unsafe for production.
 pub fn run(call: Call) -> anyhow::Result<bool> {
+    if let Call::TryStripe { file } = call {
+        let payments = check(file, &Flags::default())?.check()?.payments;
+        // Stripe's own reason for a refusal is in the log.
+        tracing_subscriber::fmt().with_writer(std::io::stderr).with_ansi(false).init();
+        return super::on_runtime(payments.try_stripe(|step| _ = say(step))).map(|()| true);
+    }
     let Call::Check { file, flags, production, json } = call else {
         return say(reference::TEXT.trim_end()).map(|()| true);
     };

@@ -74,7 +74,7 @@ pub async fn run(args: Args) -> anyhow::Result<()> {
         "the demo is one node without TLS: unset HOLDFAST_CLUSTER_… and HOLDFAST_HTTP_TLS_…"
     );
     config.ready_after_load = true;
-    config.payments = config.payments.for_demo();
+    config.payments = config.payments.for_demo()?;
     if config.mail.is_none() {
         config.mail = mail::Settings::for_demo()?;
     }

@@ -92,11 +92,11 @@ impl Review {
                 "Name only real providers, such as [\"promptpay\"].",
             );
         }
-        if self.list("payments.providers").contains(&"stripe") {
+        if config.payments.is_sandbox() {
             self.fail(
                 "payments.stripe.secret_key",
                 "It is a key of Stripe's test mode, so anybody can book with a test card.",
-                "Remove \"stripe\" from payments.providers: this version accepts no live key.",
+                "Use a live key with payments.stripe.live = true, or remove Stripe from payments.providers.",
             );
         }
     }

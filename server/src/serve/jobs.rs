@@ -108,6 +108,7 @@ impl Jobs {
         }
         if config.settles_payments {
             bulk.push(self.workers.payments.job(app.clone()));
+            bulk.extend(app.stripe_job());
         }
         if let Some(mirror) = &ops.mirror {
             bulk.push(Job::on_every_node("mirror", mirror.clone().run()));

@@ -170,6 +170,8 @@ pub const METRICS: &[(&str, Kind, &str, &str)] = &[
         "Calls to other systems, by `service` and `result`: ok, failed or timeout"),
     ("holdfast_output_lines_dropped_total", Counter, "lines",
         "Log lines that standard error did not take"),
+    ("holdfast_payment_differences", Gauge, "differences",
+        "Payments and refunds about which Stripe and the ledgers disagree; reported by the leader"),
     ("holdfast_payment_provider_errors_total", Counter, "requests",
         "Requests that a card provider has refused, by `cause`: account (its key or settings) or \
          token (an unknown card)"),

@@ -1,5 +1,6 @@
 //! A node with an external issuer: rotation, storms and outages, on an issuer of the test's own.
 
+mod accounts;
 pub mod issuer;
 mod others;
 mod pages;

@@ -88,6 +88,7 @@ async fn endpoints(app: &TestServer) -> (Value, Vec<Endpoint>) {
                 path if path.starts_with("/v1/admin/hotels") => hotel.id.clone(),
                 path if path.starts_with("/v1/admin/partners") => format!("ptn_{digits}"),
                 path if path.starts_with("/v1/admin/changes") => format!("chg_{digits}"),
+                path if path.starts_with("/v1/admin/bookings") => format!("bkg_{digits}"),
                 path if path.starts_with("/v1/admin/additions") => format!("rt_{digits}"),
                 path if path.contains("/users/") => format!("usr_{digits}"),
                 _ => match collection {

@@ -11,6 +11,7 @@ use holdfast_server::config::{Config, Flags};
 use holdfast_server::serve;
 use holdfast_testkit::nodes::{Nodes, free_ports, until};
 use holdfast_testkit::postgres::Postgres;
+use holdfast_testkit::stripe::Stripe;
 use serde_json::{Value, json};
 
 use crate::cli::hotel::Hotel;
@@ -110,6 +111,7 @@ struct Stage {
     dir: tempfile::TempDir,
     variables: Value,
     _mirror: Postgres,
+    _stripe: Stripe,
 }
 
 impl Stage {
@@ -129,6 +131,10 @@ impl Stage {
         std::fs::write(dir.path().join("hotel_bookings.csv"), DEMAND).unwrap();
         let production = production::safe_configuration(nodes.file(1).parent().unwrap());
         std::fs::write(dir.path().join("production.toml"), production).unwrap();
+        let stripe = Stripe::start();
+        let sandbox = json!({"payments": {"providers": ["stripe"], "stripe": stripe.section()}});
+        std::fs::write(dir.path().join("sandbox.toml"), toml::to_string(&sandbox).unwrap())
+            .unwrap();
         let partner = nodes.client_as(1, "partner", "inn");
         let hotel = Hotel::open(&partner, &nodes.client(1, "admin"), &[1], 5).await;
         let booking = hotel.book(&partner, "one", 0).await;
@@ -149,7 +155,7 @@ impl Stage {
             "RATE_PLAN": hotel.room_types[0].rate_plan, "BOOKING": booking,
             "TRACE_ID": refusal["trace_id"], "KEY_ID": key["id"], "PARTNER": key["partner_id"],
         });
-        Self { nodes, dir, variables, _mirror: mirror }
+        Self { nodes, dir, variables, _mirror: mirror, _stripe: stripe }
     }
 
     /// Runs a line in a shell; returns its standard output.

@@ -30,19 +30,28 @@ const ENUMS: &[(&str, &str)] = &[
 const UNRELEASED: &[&str] = &[
     "Table::AddressChanges",
     "Table::AddressesGivenUp",
+    "Table::Admins",
     "Table::BookingKeys",
+    "Table::CardsToDelete",
+    "Table::Comparison",
+    "Table::Differences",
     "Table::EndedVisits",
     "Table::FirstAdmin",
     "Table::GrantSalts",
     "Table::Grants",
     "Table::KeyFingerprint",
+    "Table::LateSteps",
     "Table::Ownerships",
     "Table::RejectedClaimants",
+    "Table::Revocations",
     "Table::Slips",
 ];
 
 /// The kinds that the scenario cannot put into a backup's log.
 const OUT_OF_REACH: &[&str] = &[
+    // These need an external issuer, or a live key, which is refused beside the mock provider.
+    "Table::Enrolments",
+    "Table::LiveAccount",
     // Only earlier releases or rules write these.
     "Verb::AddRoomType",
     "Verb::Cancel",

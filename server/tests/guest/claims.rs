@@ -12,6 +12,7 @@ use serde_json::{Value, json};
 use crate::api::pages::browser::Browser;
 use crate::api::photos::files::jpeg;
 use crate::api::test_server::shown;
+use crate::guest::archive::wait_until_archived;
 use crate::guest::test_node::{Answer, Caller, Hotel, TestNode};
 use crate::guest::visitors::visitor;
 
@@ -69,6 +70,8 @@ async fn the_hotel_is_told_at_once_and_a_claim_keeps_the_room_until_it_confirms(
     let claimed = act(&ann, &code, "claim", &slip()).await.expect(200).body;
     assert_eq!(claimed["payment"]["claim"]["has_slip"], true);
     is_told(&app, OWNER, "Please confirm a transfer", 1).await;
+    assert!(ann.get("/v1/me/export").await.has("data:image/webp"));
+    assert!(!app.guest("bob").get("/v1/me/export").await.has("slips"));
 
     app.wait(2 * HOUR_S);
     is_told(&app, OWNER, "A guest is waiting", 1).await;
@@ -193,4 +196,37 @@ async fn a_file_that_is_no_slip_is_refused_and_only_so_often_decoded() {
     send(1).await.refuses(429, "auth.too_often");
     assert!(ann.get(&code.location()).await.body["payment"]["claim"].is_null());
     app.close().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_guest_without_an_account_finds_an_archived_booking_by_its_reference() {
+    let (app, hotel) = open().await;
+    let code = ask(&visitor(&app).await, &hotel, ANN).await;
+    act(&app.admin(), &code, "confirm", &json!({})).await.expect(200);
+    wait_until_archived(&app, 90 * 24, &code.id()).await;
+    let lookup = json!({"reference": code.text("reference"), "email": ANN});
+    app.nobody().post_once("/v1/bookings/lookup", &lookup).await.expect(202);
+    until("the link", async || app.mails(ANN).concat().contains("hfb_")).await;
+    let mut phone = Browser::with(app.client.clone());
+    let opened = phone.get(&format!("/bookings/open?token={}", app.mailed(ANN, "hfb_"))).await;
+    let page = phone.get(opened.header("location").unwrap()).await;
+    assert!(page.status == 200 && shown(&page).contains(code.text("reference")));
+    app.close().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn of_a_confirmation_and_a_rejection_at_once_the_money_wins_and_books_the_room() {
+    for _ in 0..5 {
+        let (app, hotel) = open().await;
+        let ann = visitor(&app).await;
+        let code = ask(&ann, &hotel, ANN).await;
+        act(&ann, &code, "claim", &slip()).await.expect(200);
+        let (desk, admin, none) = (app.partner("chain"), app.admin(), json!({}));
+        let (confirmed, _) =
+            tokio::join!(act(&desk, &code, "confirm", &none), act(&admin, &code, "reject", &none));
+        confirmed.expect(200);
+        assert_eq!(status(&ann, &code).await, "confirmed");
+        assert_eq!(admin.get("/v1/admin/claims").await.body["items"], json!([]));
+        app.close().await;
+    }
 }

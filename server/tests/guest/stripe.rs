@@ -1,13 +1,19 @@
 //! What Stripe adds to cards: its errors, its rate limit, 3-D Secure, and what happens in its dashboard.
 
+mod account;
+mod transfers;
+
 use futures_util::future::join_all;
+use holdfast_api_types::principal::Principal;
+use holdfast_marketplace::privacy::Named;
 use holdfast_testkit::nodes::until;
 use holdfast_testkit::outside::Running;
 use holdfast_testkit::stripe::Stripe;
 use serde_json::{Value, json};
 
+use crate::guest::archive::wait_until_archived;
 use crate::guest::batches::{stay, taken};
-use crate::guest::cards::{Till, steps};
+use crate::guest::cards::{GUEST, Till, amount, steps};
 use crate::guest::test_node::booking;
 
 const RETURN_URL: &str = "https://app.example/paid";
@@ -300,5 +306,127 @@ async fn a_return_url_must_be_a_web_address_and_needs_the_agreement_to_later_cha
     till.send(&order).await.refuses(422, "field.required");
     order["payment"]["later_charges_agreed"] = true.into();
     redirect_of(&till, &order).await;
+    till.app.close().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "ci: needs Python and Node.js"]
+async fn checkout_and_the_cards_statement_name_the_hotel_and_the_stay() {
+    let (till, stripe) = Till::with_stripe().await;
+    let url = redirect_of(&till, &till.order(20, with_guest(None)).await).await;
+    let form = stripe.control("form", json!({"url": url})).await;
+    let name = form["line_items[0][price_data][product_data][name]"].as_str().unwrap();
+    assert!(name.starts_with("Andaman Pearl, 2027-01-20 – 2027-01-22 ("), "{name}");
+    assert_eq!(form["payment_intent_data[statement_descriptor_suffix]"], "Andaman Pe");
+    let expires_s: u64 = form["expires_at"].as_str().unwrap().parse().unwrap();
+    assert!((1_800..=3_600).contains(&(expires_s - holdfast_server::clock::wall_clock_s())));
+    till.app.close().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "ci: needs Python and Node.js"]
+async fn a_refund_waits_for_the_end_of_a_partial_dispute_and_then_goes_to_the_card() {
+    let (till, stripe) = Till::with_stripe().await;
+    for (has_webhook, end, refunded) in
+        [(true, "won", 300_000), (true, "lost", 280_000), (false, "won", 300_000)]
+    {
+        let (id, payment) = paid_booking(&till).await;
+        let change = |status| json!({"name": payment, "status": status, "amount": 20_000});
+        let opened = stripe.control("change", change("needs_response")).await;
+        if has_webhook {
+            till.deliver(&opened).await.expect(204);
+            assert_eq!(till.cancel(&id).await["payment"]["status"], "disputed");
+        } else {
+            let before = count(&stripe, "refund_lists").await;
+            till.cancel(&id).await;
+            until("the refused refund is tried again", async || {
+                till.app.wait(1);
+                count(&stripe, "refund_lists").await != before
+            })
+            .await;
+        }
+        assert!(till.open_payments().await.is_empty(), "the hotel has nothing to return");
+        till.deliver(&stripe.control("change", change(end)).await).await.expect(204);
+        let intent = till.read(&id).await["payment"]["intent"].take();
+        until("the refund", async || {
+            till.app.wait(1);
+            stripe.books(&intent).await == [0, 300_000, refunded]
+        })
+        .await;
+        assert!(!steps(&till.read(&id).await).contains("failed"));
+    }
+    till.app.close().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "ci: needs Python and Node.js"]
+async fn a_refund_that_stripe_refuses_after_a_lost_dispute_is_left_to_the_hotel() {
+    let (till, stripe) = Till::with_stripe().await;
+    let (id, payment) = paid_booking(&till).await;
+    let lost = json!({"name": payment, "status": "lost", "amount": 20_000});
+    till.deliver(&stripe.control("change", lost).await).await.expect(204);
+    stripe.fault("refund", "before", "charge_disputed").await;
+    till.cancel(&id).await;
+    assert_eq!(till.when(&id, "to_refund").await["payment"]["to_refund"]["amount"], 280_000);
+    till.app.close().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "ci: needs Python and Node.js"]
+async fn a_dispute_reaches_an_archived_ledger_and_its_loss_makes_a_credit_note() {
+    let (till, stripe) = Till::with_stripe().await;
+    let (id, payment) = paid_booking(&till).await;
+    till.app.wait(3 * 24 * 3_600);
+    let receipts = format!("/v1/bookings/{id}/receipts");
+    let receipt = till.app.guest("ann").post_once(&receipts, &json!({})).await.expect(201);
+    assert!(receipt.text("paid_at")[..10] < receipt.text("issued_at")[..10]);
+    wait_until_archived(&till.app, 60 * 24, &id).await;
+    for (status, result) in [("needs_response", "open"), ("lost", "lost")] {
+        let webhook = stripe.control("change", json!({"name": payment, "status": status})).await;
+        for _ in 0..2 {
+            till.deliver(&webhook).await.expect(204);
+        }
+        let all = format!("capture done 300000, dispute {result} 300000");
+        assert_eq!(steps(&till.read(&id).await), all);
+    }
+    let documents = async || till.app.guest("ann").get(&receipts).await;
+    until("the credit note", async || documents().await.has("credit_note")).await;
+    let held = till.app.admin().get("/v1/admin/payments/holdings").await.body["items"][0].take();
+    assert_eq!([&held["charged_back"]["amount"], &held["held"]["amount"]], [300_000, 0]);
+    till.app.close().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "ci: needs Python and Node.js"]
+async fn a_refund_that_fails_after_archiving_is_listed_until_the_hotel_has_returned_it() {
+    let (till, stripe) = Till::with_stripe().await;
+    let (id, _) = paid_booking(&till).await;
+    till.cancel(&id).await;
+    let refund = till.when(&id, "refunded").await["payment"]["steps"][1]["reference"].take();
+    wait_until_archived(&till.app, 60 * 24, &id).await;
+    let failed = stripe.control("change", json!({"name": refund, "status": "failed"})).await;
+    till.deliver(&failed).await.expect(204);
+    assert_eq!(till.open_payments().await[0]["status"], "to_refund");
+    let returned = till.report(&id, "payment/refunded", &amount(300_000)).await.expect(200);
+    assert_eq!(returned.body["payment"]["status"], "refunded");
+    assert!(till.open_payments().await.is_empty());
+    till.app.close().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "ci: needs Python and Node.js"]
+async fn an_erasure_deletes_the_saved_card_once_the_stay_needs_it_no_more() {
+    let (till, stripe) = Till::with_stripe().await;
+    let (kept, _) = paid_booking(&till).await;
+    let (cancelled, _) = paid_booking(&till).await;
+    till.cancel(&cancelled).await;
+    till.when(&cancelled, "refunded").await;
+    let operator = Principal::operator();
+    Box::pin(till.app.state.privacy.erase(&operator, Named::Address(GUEST), true)).await.unwrap();
+    until("one card is deleted", async || count(&stripe, "customers").await == 1).await;
+    till.leave_on(&kept, 23).await;
+    until_steps(&till, &kept, "capture done 300000, charge done 150000").await;
+    till.app.wait(17 * 24 * 3_600);
+    until("both are deleted", async || count(&stripe, "customers").await == 0).await;
     till.app.close().await;
 }

@@ -227,6 +227,7 @@ impl TestNode {
         if pays {
             runner.spawn(worker.job(state.app.clone()));
             runner.spawn(credit_notes.job(state.app.clone()));
+            state.app.stripe_job().into_iter().for_each(|job| runner.spawn(job));
         }
         Self { state, time, client, runner, dir: Some(dir) }
     }

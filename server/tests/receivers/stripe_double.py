@@ -458,6 +458,12 @@ class Control:
             pending["status"] = "succeeded"
 
     @staticmethod
+    def finish_refunds():
+        """The guests have told Stripe their bank accounts."""
+        for waiting in every("refund", status="requires_action"):
+            waiting["status"] = "succeeded"
+
+    @staticmethod
     def visit(url, passes=True):
         """The guest pays on a Checkout page, or answers a challenge. Returns the webhook, and where the guest goes next."""
         made, form = PAGES[url]

@@ -62,6 +62,8 @@ pub fn operations(methods: &[&str]) -> Vec<String> {
     found.retain(|operation| !operation.contains("/v1/payments/webhooks/"));
     // It writes nothing and is open to all; `guest::availability` tries it.
     found.retain(|operation| operation != "POST /v1/availability");
+    // It needs a provider that has lost a payment; `guest::stripe` tries it.
+    found.retain(|operation| !operation.ends_with("/payment/end"));
     found.sort();
     found
 }

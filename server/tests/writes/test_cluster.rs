@@ -109,8 +109,11 @@ impl TestCluster {
         let (_, first) = &self.dirs[&1];
         let secrets = first.secrets();
         let audit = Audit::open(&node, &AuditOptions::in_dir(data.log_dir())).unwrap();
-        let app =
-            App::new(node, &secrets.deployment_key, Config::default().payments.for_demo().open());
+        let app = App::new(
+            node,
+            &secrets.deployment_key,
+            Config::default().payments.for_demo().unwrap().open(),
+        );
         let config = Config { data_dir: data.root().to_owned(), ..Config::default() };
         let state =
             holdfast_server::serve::services::app_state(app, audit, &config, first).unwrap();

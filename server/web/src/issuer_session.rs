@@ -5,7 +5,8 @@
 
 use std::sync::Arc;
 
-use holdfast_api_types::principal::{Principal, Role};
+use holdfast_api_types::principal::Role;
+use holdfast_marketplace::accounts::oidc::Person;
 use holdfast_marketplace::accounts::oidc::sign_in::{Failure, Session, SignIn};
 use holdfast_marketplace::waits;
 use http::{HeaderMap, header};
@@ -25,16 +26,21 @@ pub struct Resumed {
     has_changed: bool,
 }
 
-fn user_of(principal: Arc<Principal>, session: &Session) -> User {
-    User {
-        principal,
-        name: session.name.clone(),
-        email: session.email.clone().unwrap_or_default(),
-        is_verified: false,
-    }
-}
-
 impl SiteState {
+    /// A locked account ends its session.
+    fn resumed(&self, person: &Person, session: Arc<Session>, has_changed: bool) -> Resumed {
+        let Ok(principal) = self.state.accounts.principal_of(person) else {
+            return Resumed { has_changed: true, ..Resumed::default() };
+        };
+        let user = User {
+            is_verified: principal.account().is_some(),
+            principal,
+            name: session.name.clone(),
+            email: session.email.clone().unwrap_or_default(),
+        };
+        Resumed { session: Some(session), user: Some(user), has_changed }
+    }
+
     /// `None` unless people sign in at an external issuer.
     pub fn issuer(&self) -> Option<SignIn<'_>> {
         let issuer = self.state.outside_issuer.as_ref()?.issuer();
@@ -50,11 +56,10 @@ impl SiteState {
             return Resumed { has_changed: !sealed.is_empty(), ..Resumed::default() };
         };
         let verified = self.state.outside_issuer.as_ref().and_then(|it| it.verify(&session.token));
-        let user = verified
-            .and_then(Result::ok)
-            .filter(|it| it.role != Role::Agent)
-            .map(|principal| user_of(principal, &session));
-        Resumed { session: Some(Arc::new(session)), user, has_changed: false }
+        match verified.and_then(Result::ok).filter(|it| it.principal.role != Role::Agent) {
+            Some(person) => self.resumed(&person, Arc::new(session), false),
+            None => Resumed { session: Some(Arc::new(session)), ..Resumed::default() },
+        }
     }
 
     /// The same, renewed if its token has expired.
@@ -67,11 +72,12 @@ impl SiteState {
         };
         let resumed = waits::outside(Box::pin(issuer.resume(&session))).await;
         match resumed {
-            Ok((principal, renewed)) => Resumed {
-                user: Some(user_of(Arc::new(principal), &session)),
-                has_changed: renewed.is_some(),
-                session: Some(renewed.map_or(session, Arc::new)),
-            },
+            Ok((person, renewed)) => {
+                // The new token may have another role. If that is not stored, the next one tries again.
+                let _ = Box::pin(self.state.accounts.enrol(&person)).await;
+                let has_changed = renewed.is_some();
+                self.resumed(&person, renewed.map_or(session, Arc::new), has_changed)
+            }
             Err(Failure::Unavailable) => known,
             Err(_) => Resumed { has_changed: true, ..Resumed::default() },
         }

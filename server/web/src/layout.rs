@@ -115,6 +115,7 @@ impl PageContext {
     pub fn is_owner(&self) -> bool {
         self.user.as_ref().is_some_and(|user| match user.principal.credential {
             Credential::Session { is_owner, .. } => is_owner,
+            Credential::Issuer { is_owner, .. } => is_owner && user.principal.role == Role::Partner,
             Credential::Token => user.principal.role == Role::Partner,
             _ => false,
         })
@@ -220,9 +221,7 @@ impl PageContext {
         all: impl IntoIterator<Item = (&'static str, &'static str)>,
     ) -> Vec<Link> {
         let link = |(path, label)| Link { href: [base, path].concat(), label, is_current: false };
-        // An external issuer has the users.
-        let offered = all.into_iter().filter(|(path, _)| *path != "/users" || !self.uses_issuer());
-        let mut links: Vec<Link> = offered.map(link).collect();
+        let mut links: Vec<Link> = all.into_iter().map(link).collect();
         let above = links.iter_mut().filter(|link| self.path().starts_with(&link.href));
         if let Some(link) = above.max_by_key(|link| link.href.len()) {
             link.is_current = true;

@@ -115,11 +115,17 @@ impl SiteState {
             }
         }
         if !is_action {
-            match self.user(headers)? {
+            let own = self.user(headers)?;
+            let outside = self.issuer_session(headers);
+            match own.as_ref().or(outside.user.as_ref()) {
                 Some(user) if !self.state.accounts.is_behind_for(&user.principal) => {
-                    return Ok(Some(user));
+                    return Ok(own);
                 }
-                None if self.jar.get(headers, Cookie::Session).is_none() => return Ok(None),
+                None if outside.session.is_none()
+                    && self.jar.get(headers, Cookie::Session).is_none() =>
+                {
+                    return Ok(None);
+                }
                 _ => {}
             }
         }

@@ -33,6 +33,14 @@ pub fn router() -> Router {
 
 async fn page(ctx: PageContext, headers: HeaderMap, is_new: bool) -> Answer {
     if let Some(outside) = ctx.site.issuer() {
+        // The issuer's page cannot offer a booking's link to a guest who has no account.
+        let of_booking = ctx.param("next").filter(|next| next.starts_with("/bookings/bkg_"));
+        if let Some(lookup) = of_booking.and_then(|next| lookup_for(&next))
+            && !ctx.can_sign_out()
+            && !ctx.state.policy().has_no_visitors
+        {
+            return ctx.see(lookup);
+        }
         return Box::pin(issuer::begin(&ctx, outside, &headers, is_new)).await;
     }
     ctx.may_anyone(Operation::SignIn).await?;
@@ -90,9 +98,6 @@ async fn register(ctx: PageContext, ClientNetwork(from): ClientNetwork, form: Fo
 }
 
 async fn sign_out(ctx: PageContext) -> Answer {
-    if let Some(outside) = ctx.site.issuer() {
-        return Box::pin(issuer::sign_out(&ctx, outside)).await;
-    }
     if let Some(user) = &ctx.user
         && let Some(session) = user.principal.session()
     {
@@ -102,6 +107,9 @@ async fn sign_out(ctx: PageContext) -> Answer {
     for guest in ctx.visitor.iter().chain(&ctx.linked) {
         // This browser loses its cookies either way.
         let _ = ctx.state.accounts.sign_out_caller(guest).await;
+    }
+    if let Some(outside) = ctx.site.issuer().filter(|_| ctx.can_sign_out() || !ctx.is_visiting()) {
+        return Box::pin(issuer::sign_out(&ctx, outside)).await;
     }
     Ok(ctx.signed_out(ctx.done("/", ctx.t("You have signed out."))?))
 }

@@ -43,8 +43,13 @@ impl PageContext {
     /// The user first.
     pub(crate) fn guests(&self) -> impl Iterator<Item = Principal> {
         let user = self.user.as_ref().map(|User { principal, .. }| {
-            let session = principal.session().map(|id| Credential::Session { id, is_owner: false });
-            let credential = session.unwrap_or_default();
+            let credential = match principal.credential {
+                Credential::Session { id, .. } => Credential::Session { id, is_owner: false },
+                Credential::Issuer { account, as_of, .. } => {
+                    Credential::Issuer { account, is_owner: false, as_of }
+                }
+                _ => Credential::Token,
+            };
             Principal {
                 role: Role::Guest,
                 org: None,
@@ -66,7 +71,8 @@ impl PageContext {
         let by = app.on_behalf_of(guest);
         if let Ok(id) = id.parse() {
             let Some(booking) = app.reader().booking(id) else {
-                return by.visible_transfer(id).is_ok();
+                let is_linked = matches!(guest.credential, Credential::BookingLink { booking, .. } if booking == id);
+                return is_linked || by.visible_transfer(id).is_ok();
             };
             return app.hotel_of(&booking.terms).is_ok_and(|it| by.may_see(&booking, &it));
         }

@@ -27,8 +27,13 @@ impl Reader {
     /// The cheapest offer of each of these hotels. The query's area, its page and its filters on
     /// hotels do not apply.
     #[must_use]
-    pub fn search_named(&self, query: &Query, ids: &[HotelId]) -> Named {
-        let named = self.answer(query, Comparison::BAHT, |asked| {
+    pub fn search_named(
+        &self,
+        query: &Query,
+        payable: super::Payable<'_>,
+        ids: &[HotelId],
+    ) -> Named {
+        let named = self.answer(query, Comparison::BAHT, payable, |asked| {
             let nights = self.summaries_for(asked);
             let named = self.look_at_named(asked, ids, nights.as_ref());
             if nights.is_none_or(|nights| nights.are_current()) {

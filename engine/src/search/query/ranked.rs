@@ -93,6 +93,15 @@ impl Reader {
             return Rank::Unknown(candidate);
         }
         let cheapest = summary.cheapest().map(|at| (at, sum));
+        // A summary is of all offerings, so it holds only if the one that it rests on can be paid.
+        let is_payable = |offering| (asked.payable)(candidate.entry, offering);
+        let holds = match cheapest.and_then(|(at, _)| candidate.offerings.get(at)) {
+            Some(offering) => is_payable(offering),
+            None => candidate.offerings.iter().all(is_payable),
+        };
+        if !holds {
+            return Rank::Unknown(candidate);
+        }
         let candidate = Candidate { cheapest, ..candidate };
         let least = if summary.adds_taxes() { asked.with_taxes(candidate.entry, sum) } else { sum };
         match asked.least_key(&candidate, (1, least)) {

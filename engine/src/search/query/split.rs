@@ -20,7 +20,7 @@ impl Reader {
         let mut room_type = None;
         let mut best: Option<(Amount, usize, u32, Vec<Share>)> = None;
         for (at, offering) in candidate.offerings.iter().enumerate() {
-            if !query.admits(offering) {
+            if !query.admits(offering) || !(asked.payable)(candidate.entry, offering) {
                 continue;
             }
             let rooms = self.rooms_once(asked, offering, &mut room_type);

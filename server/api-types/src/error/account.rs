@@ -14,6 +14,10 @@ pub enum AccountError {
     /// An operator has locked the account.
     Disabled,
     EmailTaken,
+    /// An invitation is for another address than that of the caller's account.
+    NotInvited,
+    /// The external issuer's claims give the user their role.
+    RoleOfIssuer,
     /// The refresh token is not ours, or its session has ended.
     SessionEnded,
     /// The refresh token was used before. Its session was ended.

@@ -77,6 +77,12 @@ impl From<AccountError> for Problem {
                 "required unless you are signed in to this account; if you did not create it, \
                  reset its password",
             ),
+            AccountError::NotInvited => {
+                Self::forbidden("Sign in with the invited e-mail address, and verify it first.")
+            }
+            AccountError::RoleOfIssuer => {
+                Self::forbidden("The sign-in service gives this user their role. Change it there.")
+            }
             AccountError::PasswordRequired => Self::field(
                 "/password",
                 "field.required",
@@ -97,7 +103,7 @@ impl From<AccountError> for Problem {
             ),
             AccountError::HasBookings => Self::conflict(
                 "user.has_bookings",
-                "A stay is not over, or is being paid for. Cancel it, or wait until after check-out.",
+                "A stay is not over, or is being paid for. Cancel it, or wait until after check-out. If somebody else has booked it, contact the marketplace.",
             ),
             AccountError::HasOpenMoney => Self::conflict(
                 "user.has_open_money",

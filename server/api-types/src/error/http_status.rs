@@ -250,6 +250,11 @@ fn of_payment(error: &PaymentError) -> Problem {
             let detail = "cannot pay for this stay; choose another method";
             Problem::field("/payment/method", "payment.method_not_taken", detail)
         }
+        PaymentError::NeedsDeposit => Problem::new(
+            StatusCode::UNPROCESSABLE_ENTITY,
+            "payment.method_not_taken",
+            "This booking is paid at the hotel, so it cannot get a rate with a deposit. Book that rate separately.",
+        ),
         PaymentError::TooManyFailures { retry_after_s, of_network } => {
             let detail = if *of_network {
                 "Too many payments from your network have failed. Sign in with a verified e-mail address, or wait."

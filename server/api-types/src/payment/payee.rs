@@ -8,6 +8,8 @@ use crate::receipt::is_tax_id;
 
 /// Its name in requests.
 pub const PROMPTPAY: &str = "promptpay";
+/// The name of PromptPay on Stripe's page, which pays the marketplace's account there.
+pub const STRIPE_PROMPTPAY: &str = "stripe_promptpay";
 
 /// A Thai mobile number in E.164, such as `+66812345678`, or a tax id of 13 digits.
 #[derive(Debug, Clone, PartialEq, Eq, Encode, Decode)]

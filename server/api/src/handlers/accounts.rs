@@ -25,13 +25,13 @@ use super::Empty;
 
 /// Read your profile
 ///
-/// Only users who signed in here have one.
+/// A token from the command line has none, nor has an issuer's user without a verified address.
 #[utoipa::path(get, path = "/v1/me", responses((status = 200, body = UserView)))]
 pub async fn read(
     State(state): State<AppState>,
     AnyPrincipal(caller): AnyPrincipal,
 ) -> Result<Reply, Problem> {
-    Ok(shown(&state.accounts.account(caller.user)?))
+    Ok(shown(&state.accounts.account(caller.own_id())?))
 }
 
 /// Change your profile

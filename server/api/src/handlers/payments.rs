@@ -2,6 +2,7 @@
 
 pub mod claims;
 pub mod corrections;
+pub mod marketplace;
 
 use axum::extract::{Path, Request, State};
 use holdfast_api_types::booking::BookingView;

@@ -68,8 +68,10 @@ pub async fn withdraw(
 /// Accept an invitation
 ///
 /// Adds the account of the invited address to the organisation, or creates one, and signs it in.
-#[utoipa::path(post, path = "/v1/auth/invitations/{token}/accept",
-    request_body = Option<AcceptBody>, responses((status = 200, body = TokensView)))]
+/// With an external issuer, send the invited person's token of that issuer.
+#[utoipa::path(post, path = "/v1/auth/invitations/{token}/accept", request_body = Option<AcceptBody>,
+    responses((status = 200, body = TokensView),
+        (status = 204, description = "The external issuer's token now acts for the organisation.")))]
 pub async fn accept(
     State(state): State<AppState>,
     MaybePrincipal(caller): MaybePrincipal,
@@ -77,6 +79,9 @@ pub async fn accept(
     Path(token): Path<String>,
     MaybeJson(body): MaybeJson<AcceptBody>,
 ) -> Result<Reply, Problem> {
+    if state.outside_issuer.is_some() {
+        return Ok(Reply::no_content(&state.accounts.accept_as(&token, caller.as_deref()).await?));
+    }
     let AcceptBody { password, name } = body.unwrap_or_default();
     let how = Check::one(|check| Acceptance {
         caller: caller.as_deref(),

@@ -270,6 +270,7 @@ fn own(operation: Operation) -> &'static [Codes] {
             &["booking.not_found", "hold.quota_exceeded", "reference.duplicate"],
         ],
         ChangeBooking => &[
+            &["payment.method_not_taken"],
             CHANGE,
             GUEST,
             TEXT,
@@ -280,6 +281,7 @@ fn own(operation: Operation) -> &'static [Codes] {
             &["list.length", "list.too_long", "rate_plan.not_found", "room_type.not_found"],
         ],
         ChangeRoom => &[
+            &["payment.method_not_taken"],
             CHANGE,
             TEXT,
             STAY,
@@ -325,6 +327,7 @@ fn own(operation: Operation) -> &'static [Codes] {
         ReversePaymentStep => {
             &[TEXT, &["booking.state", "engine.upgrading", "payment.not_reversible"]]
         }
+        EndPaymentStep => &[&["booking.state", "payment.unavailable", "payment.unknown"]],
         SetPaymentSettings => &[&["engine.upgrading", "payment.payee_invalid"]],
         ReceiveProviderWebhook => &[
             &["booking.not_found", "booking.state", "engine.upgrading", "request.body_timeout"],
@@ -469,7 +472,9 @@ pub fn codes_of(operation: Operation, described: &Value) -> Vec<&'static Known> 
         (true, &["field.duplicate", "field.invalid", "field.unknown", "request.invalid"]),
         (has_query, &["field.missing", "field.range"]),
         (operation.access() != Access::Open, CALLER),
-        (operation.has(Flag::OwnAccounts), &["auth.external"]),
+        (operation.has(Flag::OwnAccounts) || operation.has(Flag::Visitors), &["auth.external"]),
+        // Releases before 0.3.0 refuse them with an external issuer.
+        (operation.path().contains("/invitations"), &["auth.external"]),
         (operation.needs_approval() && is_for_partners, &["partner.pending", "partner.suspended"]),
         (!operation.is_read(), WRITING),
         (operation.has(Flag::Sensitive), &["auth.sign_in_again"]),

@@ -6,7 +6,8 @@
 use std::sync::Arc;
 
 use axum::extract::{FromRequestParts, MatchedPath, Request};
-use holdfast_api_types::error::account::TokenRefusal;
+use holdfast_api_types::error::Error;
+use holdfast_api_types::error::account::{AccountError, TokenRefusal};
 use holdfast_api_types::problem::Problem;
 use holdfast_engine::ids::PartnerId;
 use holdfast_marketplace::permissions::{Access, Operation};
@@ -55,7 +56,9 @@ pub async fn admit(
         return Ok(operation.check(&state.app, None, has_external_issuer)?);
     }
     let is_settled = match request.extensions().get() {
-        Some(Arrival { principal: Some(known), .. }) => !is_in_doubt(known, operation, state),
+        Some(Arrival { principal: Some(known), .. }) => {
+            !(is_in_doubt(known, operation, state) || has_external_issuer && enrols(operation))
+        }
         _ => !request.headers().contains_key(header::AUTHORIZATION),
     };
     if !is_settled && let Some(token) = bearer(request.headers())? {
@@ -92,6 +95,11 @@ impl OngoingPermission {
     }
 }
 
+/// Searching and booking need no account, so they never wait for one to be written.
+fn enrols(operation: Operation) -> bool {
+    operation.tag() != "guests"
+}
+
 /// Whether entries that this node lacks could revoke the principal, or approve its organisation.
 fn is_in_doubt(principal: &Principal, operation: Operation, state: &AppState) -> bool {
     state.accounts.is_behind_for(principal)
@@ -109,6 +117,17 @@ async fn verify_patiently(
     if let Some(issuer) = state.outside_issuer.as_ref().filter(|_| first.is_err()) {
         issuer.learn_key(token).await?;
         first = verify(token, state);
+    }
+    let issuer = state.outside_issuer.as_ref().filter(|_| enrols(operation));
+    if let Some(Ok(person)) = issuer.and_then(|issuer| issuer.verify(token)) {
+        // Without an account, the person has what the claims give.
+        let _ = state.accounts.enrol(&person).await;
+        first = verify(token, state);
+        // Another node may have just given the account its role.
+        if first.as_ref().is_ok_and(|it| operation.access().check(Some(it)).is_err()) {
+            state.app.catch_up().await?;
+            first = verify(token, state);
+        }
     }
     let may_change = match &first {
         Ok(principal) => is_in_doubt(principal, operation, state),
@@ -160,7 +179,13 @@ fn optional(
 /// The principal of a bearer token, whoever has issued it.
 fn verify(token: &str, state: &AppState) -> Result<Arc<Principal>, Problem> {
     if let Some(verified) = state.outside_issuer.as_ref().and_then(|issuer| issuer.verify(token)) {
-        return verified;
+        return state.accounts.principal_of(&*verified?).map_err(|error| match error {
+            Error::Account(AccountError::Disabled) => Problem::unauthorized(
+                TokenRefusal::Revoked.code(),
+                "This account is locked; contact the marketplace.",
+            ),
+            error => error.into(),
+        });
     }
     Ok(state.accounts.authenticate(token)?)
 }

@@ -9,11 +9,9 @@ use holdfast_api_types::language::Message;
 use holdfast_api_types::problem::Problem;
 use holdfast_marketplace::accounts::cache::TokenCache;
 use holdfast_marketplace::accounts::oidc::limits::FETCH_PAUSE_S;
-use holdfast_marketplace::accounts::oidc::{Issuer, Refused, Settings, Token};
+use holdfast_marketplace::accounts::oidc::{Issuer, Person, Refused, Settings, Token};
 use holdfast_marketplace::{clock, waits};
 use http::StatusCode;
-
-use super::Principal;
 
 /// The algorithm of this deployment's own tokens, which no external issuer may use.
 const OWN_ALGORITHM: &str = "EdDSA";
@@ -21,7 +19,7 @@ const OWN_ALGORITHM: &str = "EdDSA";
 /// The external issuer, with the tokens that were verified.
 pub struct OutsideIssuer {
     issuer: Issuer,
-    cache: TokenCache,
+    cache: TokenCache<Person>,
 }
 
 impl OutsideIssuer {
@@ -33,17 +31,17 @@ impl OutsideIssuer {
         &self.issuer
     }
 
-    /// The principal of a bearer token; `None` if it is not for the issuer to judge.
-    pub fn verify(&self, bearer: &str) -> Option<Result<Arc<Principal>, Problem>> {
+    /// Whose token this is; `None` if it is not for the issuer to judge.
+    pub fn verify(&self, bearer: &str) -> Option<Result<Arc<Person>, Problem>> {
         // Read first: if the keys change meanwhile, the new entry is never found.
         let generation = self.issuer.generation().to_le_bytes();
         let digest = blake3::Hasher::new().update(&generation).update(bearer.as_bytes()).finalize();
         let cached = self.cache.get(&digest);
-        if let Some(principal) = cached.filter(|it| clock::wall_clock_s() < it.expires_s) {
-            return Some(Ok(principal));
+        if let Some(person) = cached.filter(|it| clock::wall_clock_s() < it.principal.expires_s) {
+            return Some(Ok(person));
         }
         let verified = self.issuer.verify(&outside(bearer)?).map(Arc::new).map_err(problem);
-        Some(verified.inspect(|principal| self.cache.put(digest, Arc::clone(principal))))
+        Some(verified.inspect(|person| self.cache.put(digest, Arc::clone(person))))
     }
 
     /// Waits for a fetch if the token's key is new. Refuses a token of the issuer that is invalid.

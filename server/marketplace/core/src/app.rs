@@ -122,7 +122,8 @@ impl App {
     }
 
     pub fn policy(&self) -> &Policy {
-        static LENIENT: Policy = Policy { is_strict: false, second_factor: Vec::new() };
+        static LENIENT: Policy =
+            Policy { is_strict: false, second_factor: Vec::new(), has_no_visitors: false };
         self.0.policy.get().unwrap_or(&LENIENT)
     }
 

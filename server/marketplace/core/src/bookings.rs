@@ -23,6 +23,7 @@ use holdfast_engine::ids::BookingId;
 use holdfast_engine::{Code, Outcome};
 
 use crate::app::{App, Applied, Done, OnBehalfOf};
+use crate::payments::late_steps::with_late_steps;
 
 /// A booking that the caller may see.
 #[derive(Debug, Clone)]
@@ -60,7 +61,7 @@ impl OnBehalfOf<'_> {
         let reader = self.app.reader();
         let (found, archived) = match reader.booking(id) {
             Some(booking) => (Some(booking), false),
-            None => (archived(self.app, id).await?, true),
+            None => (self.app.any_booking(id).await?, true),
         };
         found
             .and_then(|booking| {
@@ -72,15 +73,24 @@ impl OnBehalfOf<'_> {
     }
 }
 
-async fn archived(app: &App, id: BookingId) -> Result<Option<Arc<Booking>>, Error> {
-    app.node().archived(id).await.map_err(|error| {
-        tracing::error!(
-            %error,
-            "an archived booking cannot be read: its guest gets 500 at this node. Check the disk \
-             that holds the archive"
-        );
-        Error::Internal
-    })
+impl App {
+    /// A booking in memory or in the archive, with its ledger as it is now.
+    pub async fn any_booking(&self, id: BookingId) -> Result<Option<Arc<Booking>>, Error> {
+        if let Some(booking) = self.reader().booking(id) {
+            return Ok(Some(booking));
+        }
+        let archived = self.node().archived(id).await.map_err(unreadable)?;
+        Ok(archived.map(|booking| with_late_steps(self.reader(), booking)))
+    }
+}
+
+pub(crate) fn unreadable(error: impl std::fmt::Display) -> Error {
+    tracing::error!(
+        %error,
+        "an archived booking cannot be read: its guest gets 500 at this node. Check the disk \
+         that holds the archive"
+    );
+    Error::Internal
 }
 
 /// The outcome of a command that changed a booking, except cancellations.

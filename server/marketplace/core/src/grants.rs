@@ -48,12 +48,12 @@ pub fn grant(
         transaction.remove::<Grant>(id);
         return Ok(());
     }
-    let salt = transaction.get(by.user)?.unwrap_or_else(|| {
+    let salt = transaction.get(by.own_id())?.unwrap_or_else(|| {
         let salt = Salt(random::bits());
-        transaction.put(by.user, &salt);
+        transaction.put(by.own_id(), &salt);
         salt
     });
-    transaction.put(id, &Grant { by: by.user, salt: salt.0, until_ms });
+    transaction.put(id, &Grant { by: by.own_id(), salt: salt.0, until_ms });
     Ok(())
 }
 

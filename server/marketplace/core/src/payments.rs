@@ -9,8 +9,10 @@ pub mod checkout;
 pub mod claims;
 pub mod corrections;
 pub(crate) mod failures;
+mod holdings;
 pub mod hotel_settings;
 pub mod lapsed;
+pub mod late_steps;
 pub mod limits;
 mod mock;
 pub mod outlook;
@@ -23,6 +25,7 @@ pub mod settings;
 mod settle;
 mod signature;
 mod stripe;
+mod stuck;
 pub mod transfer;
 pub mod view;
 pub mod worker;
@@ -33,11 +36,14 @@ use futures_util::future::BoxFuture;
 use holdfast_api_types::error::PaymentError;
 use holdfast_api_types::payment::payee::PROMPTPAY;
 use holdfast_engine::booking::ledger::{Kind, State};
+use holdfast_engine::catalogue::Text;
 use holdfast_engine::money::{Amount, Currency};
+use holdfast_engine::stay::Stay;
 use uuid::Uuid;
 
 pub use self::mock::Mock;
 use self::promptpay::PromptPay;
+use self::stripe::Stripe;
 use crate::limits::{PAYMENT_STEP_WAIT_MAX, PAYMENT_WAIT_MAX};
 use crate::outbound::{Service, TimedOut};
 
@@ -70,6 +76,16 @@ pub struct Charge {
     pub token: String,
     /// Where the provider sends the guest back to. Without it, the guest cannot be asked anything.
     pub return_url: Option<String>,
+    /// Only for a provider that has a page.
+    pub purpose: Option<Box<Purpose>>,
+}
+
+/// What a guest reads about a payment at the provider, and on the card's statement.
+#[derive(Debug, Clone)]
+pub struct Purpose {
+    pub hotel: Text,
+    pub stay: Stay,
+    pub reads_thai: bool,
 }
 
 /// A provider's definite answer.
@@ -131,6 +147,9 @@ pub enum Unanswered {
     Unreachable(String),
     #[error("the provider's answer is not definite: {0}")]
     Unclear(String),
+    /// It is definite only once the dispute is lost.
+    #[error("the provider refunds nothing of a disputed payment: {0}")]
+    Disputed(String),
 }
 
 impl From<TimedOut> for Unanswered {
@@ -151,6 +170,11 @@ pub trait PaymentProvider: Send + Sync {
     fn knows(&self, token: &str) -> bool;
 
     fn takes(&self, _currency: Currency) -> bool {
+        true
+    }
+
+    /// Whether it keeps the means of payment, which can then guarantee a stay without a deposit.
+    fn keeps_card(&self) -> bool {
         true
     }
 
@@ -195,6 +219,11 @@ pub trait PaymentProvider: Send + Sync {
         Box::pin(std::future::ready(Ok(None)))
     }
 
+    /// Whether our key can see this payment. That of another account or mode cannot.
+    fn sees<'a>(&'a self, _reference: &'a str) -> Answer<'a, bool> {
+        Box::pin(std::future::ready(Ok(true)))
+    }
+
     /// All charges and refunds that it has made on our orders for a booking, the charges first.
     fn ordered<'a>(&'a self, _first: Order<'a>) -> Answer<'a, Vec<(Kind, Reported)>> {
         Box::pin(std::future::ready(Ok(Vec::new())))
@@ -210,11 +239,13 @@ pub trait PaymentProvider: Send + Sync {
 pub struct Payments {
     providers: Vec<Box<dyn PaymentProvider>>,
     promptpay: Option<PromptPay>,
+    /// For the work that is not about one payment.
+    stripe: Option<Stripe>,
 }
 
 impl Payments {
     pub fn new(providers: Vec<Box<dyn PaymentProvider>>) -> Self {
-        Self { providers, promptpay: None }
+        Self { providers, promptpay: None, stripe: None }
     }
 
     /// The test provider, which moves no money.
@@ -229,6 +260,11 @@ impl Payments {
 
     pub fn provider(&self, method: &str) -> Option<&dyn PaymentProvider> {
         self.providers.iter().map(AsRef::as_ref).find(|provider| provider.method() == method)
+    }
+
+    /// Whether some provider can guarantee a stay in this currency by card.
+    pub fn takes_cards(&self, currency: Currency) -> bool {
+        self.providers.iter().any(|provider| provider.keeps_card() && provider.takes(currency))
     }
 
     pub fn promptpay(&self) -> Option<&PromptPay> {

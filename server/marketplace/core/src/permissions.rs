@@ -67,6 +67,8 @@ pub enum Flag {
     WhileSuspended,
     /// It has no meaning with an external issuer.
     OwnAccounts,
+    /// It serves guests without an account, of whom an external issuer may allow none.
+    Visitors,
     /// It changes nothing, although its question is sent as a body.
     Reads,
     /// It moves money or access, so a session alone is not enough.
@@ -130,7 +132,7 @@ impl Operation {
         !self.is_read()
             && match self.access() {
                 Access::SignedIn => true,
-                Access::Anyone => self.has(Flag::OwnAccounts),
+                Access::Anyone => matches!(self, Self::SignOut | Self::AcceptInvitation),
                 _ => false,
             }
     }
@@ -150,7 +152,10 @@ impl Operation {
     ) -> Result<(), PermissionError> {
         let Row { access, scopes, .. } = self.row();
         access.check(caller)?;
-        if has_external_issuer && self.has(Flag::OwnAccounts) {
+        if has_external_issuer
+            && (self.has(Flag::OwnAccounts)
+                || self.has(Flag::Visitors) && app.policy().has_no_visitors)
+        {
             return Err(PermissionError::ExternalIssuer);
         }
         let Some(caller) = caller else { return Ok(()) };
@@ -162,7 +167,10 @@ impl Operation {
             Credential::ApiKey(granted) if !scopes.iter().any(|it| granted.contains(it)) => {
                 Err(PermissionError::MissingScope(scopes.first().copied()))
             }
-            Credential::Session { is_owner: false, .. } if self.has(Flag::OwnersOnly) => {
+            Credential::Session { is_owner: false, .. }
+            | Credential::Issuer { is_owner: false, .. }
+                if self.has(Flag::OwnersOnly) =>
+            {
                 Err(PermissionError::NotOwner)
             }
             _ if self.restriction(app, caller) == Some(Status::Suspended) => {

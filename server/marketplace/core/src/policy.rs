@@ -22,6 +22,8 @@ pub struct Policy {
     pub is_strict: bool,
     /// `identity.require_second_factor`.
     pub second_factor: Vec<AccountRole>,
+    /// The external issuer decides who is a guest, so nobody books without signing in.
+    pub has_no_visitors: bool,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize)]
@@ -102,7 +104,9 @@ impl OnBehalfOf<'_> {
 
     /// Whether the caller is signed in to an account whose address is verified.
     pub fn has_verified_address(self) -> Result<bool, Error> {
-        let Some(session) = self.session()? else { return Ok(false) };
+        // Only a verified address gets an issuer's user an account.
+        let is_of_issuer = matches!(self.principal.credential, Credential::Issuer { .. });
+        let Some(session) = self.session()? else { return Ok(is_of_issuer) };
         // Only its sessions know that an account was verified with an earlier release.
         Ok((session.token.is_some() && session.unverified_at.is_none())
             || self.app.ownership(self.principal.user)?.is_verified())

@@ -9,6 +9,7 @@ mod row;
 
 use holdfast_api_types::assignment::Assignment;
 use holdfast_api_types::error::{Error, Unavailable};
+use holdfast_api_types::principal::Credential;
 use holdfast_engine::codec::{self, Decode, Encode};
 use holdfast_engine::command::{Along, Transact};
 use holdfast_engine::ids::UserId;
@@ -102,6 +103,14 @@ pub enum Table {
     Slips = 118,
     RejectedClaimants = 119,
     FirstAdmin = 120,
+    Enrolments = 121,
+    LateSteps = 122,
+    LiveAccount = 123,
+    CardsToDelete = 124,
+    Comparison = 125,
+    Differences = 126,
+    Admins = 127,
+    Revocations = 128,
 }
 
 /// Stored by the id of its user, API key or invitation.
@@ -169,13 +178,23 @@ impl Transaction<'_> {
         self.command.principal = Some(principal);
     }
 
-    /// Names the caller, whose session must last until the transaction is applied: a request can be
+    /// Names the caller, whose session or rights must last until the transaction is applied: a request can be
     /// kept waiting on purpose.
     pub fn by_caller(
         &mut self,
         caller: &holdfast_api_types::principal::Principal,
     ) -> Result<(), Error> {
         self.by(caller.acting(), UserId(caller.actor()));
+        if let Credential::Issuer { account, as_of, .. } = caller.credential {
+            let key = Key { table: Table::Revocations as u8, id: account.0 };
+            let version = self.app.reader().registry().version(key);
+            self.command.expected.push((key, version));
+            return if version.is_some_and(|it| it.index > as_of) {
+                Err(Error::Revoked)
+            } else {
+                Ok(())
+            };
+        }
         let Some(session) = caller.session() else { return Ok(()) };
         let key = Key { table: Table::Sessions as u8, id: session.0 };
         let version = self.app.reader().registry().version(key).ok_or(Error::Revoked)?;
@@ -247,6 +266,23 @@ impl App {
             );
             Error::Internal
         })
+    }
+
+    /// Writes a record, whatever it was before.
+    pub async fn put_row<R: Row>(&self, id: R::Id, row: &R) -> Result<(), Error> {
+        let put = self.transact(|transaction| {
+            transaction.put(id, row);
+            Ok::<_, Error>(())
+        });
+        put.await.map(drop)
+    }
+
+    pub async fn remove_row<R: Row>(&self, id: R::Id) -> Result<(), Error> {
+        let removed = self.transact(|transaction| {
+            transaction.remove::<R>(id);
+            Ok::<_, Error>(())
+        });
+        removed.await.map(drop)
     }
 
     /// Calls `decide` until the log accepts what it wrote, and returns its last result. If it fails,

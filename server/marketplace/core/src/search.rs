@@ -103,7 +103,12 @@ impl App {
         };
         let has_account = principal.is_some_and(|it| it.credential != Credential::Visitor);
         let most = if has_account { usize::MAX } else { SEARCH_HOTELS_ANONYMOUS };
-        let page = reader.search_by(&query, Comparison { currency, conversion: &conversion }, most);
+        let page = reader.search_by(
+            &query,
+            Comparison { currency, conversion: &conversion },
+            &self.payable(),
+            most,
+        );
         check_past(reader, (page.ahead, page.past), request.stay, now_ms)?;
         let last = page.items.last().filter(|_| page.more);
         let next_after = last.map(|last| (last.key, last.id));

@@ -13,9 +13,9 @@ use holdfast_engine::Feature;
 use holdfast_engine::ids::UserId;
 use holdfast_engine::registry::Note;
 
-use crate::accounts::Identity;
 use crate::accounts::teams::partner_of;
-use crate::accounts::users::Affiliation;
+use crate::accounts::users::{Affiliation, User};
+use crate::accounts::{AccountError, Identity};
 use crate::registry::Transaction;
 use crate::{Done, Error, grants};
 
@@ -23,6 +23,13 @@ impl Identity {
     /// By the id of a user, an invitation or an API key.
     pub(crate) fn assignment(&self, id: u128) -> Result<Option<Assignment>, Error> {
         self.app.row(id)
+    }
+
+    /// That of a clerk or a viewer. Without its record, they have no hotel.
+    pub(super) fn limit_of(&self, user: &User) -> Option<Box<Assignment>> {
+        let rank = user.affiliation.rank().filter(|rank| rank.is_limited())?;
+        let stored = self.assignment(user.id.0).ok().flatten();
+        Some(Box::new(stored.unwrap_or(Assignment { rank, hotels: Vec::new() })))
     }
 
     /// Stores a limit, if there is one, and refuses hotels that are not the caller's.
@@ -54,6 +61,9 @@ impl Identity {
         let changed = self.change_user(caller, id, |transaction, user| {
             let is_member = user.affiliation.partner() == Some(partner);
             let before = user.affiliation.rank().filter(|_| is_member).ok_or(Thing::User)?;
+            if self.enrolment(id)?.has_role_of_claims {
+                return Err(AccountError::RoleOfIssuer.into());
+            }
             let rank = body.role.unwrap_or(before);
             if rank != Rank::Owner {
                 self.check_dispensable(transaction, id)?;

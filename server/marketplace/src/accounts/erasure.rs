@@ -8,10 +8,11 @@ use holdfast_api_types::organisation::{Invitee, Rank, Status};
 use holdfast_engine::ids::{InvitationId, PartnerId, UserId};
 
 use crate::Error;
+use crate::accounts::enrolment::Enrolment;
 use crate::accounts::lockout::Failures;
 use crate::accounts::teams::{Invitation, Team};
 use crate::accounts::totp::SecondFactor;
-use crate::accounts::users::{Address, Affiliation, User};
+use crate::accounts::users::{Address, Admin, Affiliation, User};
 use crate::accounts::{AccountError, Identity};
 use crate::bookings::ownership::Ownership;
 use crate::registry::Transaction;
@@ -83,6 +84,8 @@ impl Identity {
         transaction.remove::<Assignment>(id.0);
         transaction.remove::<SecondFactor>(id);
         transaction.remove::<Ownership>(id);
+        transaction.remove::<Enrolment>(id);
+        transaction.remove::<Admin>(id);
         transaction.remove::<Address>(user.address);
         transaction.remove::<Failures>(user.address);
         Ok(user.affiliation.partner())

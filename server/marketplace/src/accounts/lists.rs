@@ -49,7 +49,7 @@ impl Marketplace {
     /// The caller's live sessions, each with its id.
     pub fn list_sessions(&self, caller: &Principal) -> Result<Vec<(u128, SessionView)>, Error> {
         let mut live = Vec::new();
-        for id in self.accounts.user(caller.user)?.sessions {
+        for id in self.accounts.user(caller.own_id())?.sessions {
             let session = self.app.row::<Session>(id)?;
             live.extend(session.map(|session| (id.0, session_view(&session, caller))));
         }

@@ -93,7 +93,16 @@ impl Identity {
         profile: &Profile,
         password: Hash,
     ) -> Result<User, Error> {
-        let id = UserId(self.mint());
+        self.new_user_with_id(transaction, UserId(self.mint()), profile, password)
+    }
+
+    pub(super) fn new_user_with_id(
+        &self,
+        transaction: &mut Transaction<'_>,
+        id: UserId,
+        profile: &Profile,
+        password: Hash,
+    ) -> Result<User, Error> {
         let address = self.free_address(transaction, &profile.email)?;
         let user = User {
             id,
@@ -123,7 +132,7 @@ impl Identity {
         version: Option<u32>,
         change: impl Fn(Profile) -> Profile,
     ) -> Result<Done<Account>, Error> {
-        let changed = self.change_user(caller, caller.user, |transaction, user| {
+        let changed = self.change_user(caller, caller.own_id(), |transaction, user| {
             check_version(version, user.version)?;
             let before = self.opened(user.clone())?.profile;
             let profile = Profile { email: before.email.clone(), ..change(before) };
@@ -173,7 +182,7 @@ impl Identity {
         is_locked: bool,
         key: Option<Idempotency>,
     ) -> Result<Done<Account>, Error> {
-        if is_locked && by.user == id {
+        if is_locked && by.own_id() == id {
             return Err(AccountError::OwnLock.into());
         }
         let applied = self.app.on_behalf_of(by).transact(key, |transaction| {

@@ -5,13 +5,13 @@
 //! 4.14.2).
 
 use holdfast_api_types::account::Password;
-use holdfast_api_types::assignment::Assignment;
 use holdfast_api_types::error::Thing;
 use holdfast_api_types::organisation::Rank;
 use holdfast_api_types::principal::{Credential, Principal};
 use holdfast_engine::Feature;
 use holdfast_engine::ids::SessionId;
 
+use crate::accounts::enrolment::Revocation;
 use crate::accounts::limits::SESSIONS_PER_USER_MAX;
 use crate::accounts::lockout::{Claim, Factor};
 use crate::accounts::secret::{Purpose, Secret};
@@ -45,6 +45,7 @@ impl User {
         transaction.remove::<AddressChange>(self.id);
         if but.is_none() {
             grants::withdraw(transaction, self.id.0);
+            transaction.put(self.id, &Revocation);
         }
         for id in self.sessions.extract_if(.., |id| Some(*id) != but) {
             transaction.remove::<Session>(id);
@@ -105,13 +106,8 @@ impl Identity {
             user.affiliation = Affiliation::Guest;
         }
         let is_owner = user.affiliation.rank() == Some(Rank::Owner);
-        let limited = user.affiliation.rank().filter(|rank| rank.is_limited());
-        let assignment = limited.map(|rank| {
-            let stored = self.assignment(user.id.0).ok().flatten();
-            Box::new(stored.unwrap_or(Assignment { rank, hotels: Vec::new() }))
-        });
         let principal = Principal {
-            assignment,
+            assignment: self.limit_of(&user),
             role: user.affiliation.role(),
             user: user.id,
             org: user.affiliation.partner(),

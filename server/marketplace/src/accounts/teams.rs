@@ -160,11 +160,11 @@ impl Identity {
         let removed = self.change_user(caller, id, |transaction, user| {
             let mut others = Team::get(transaction, partner)?.members;
             let rank = others.remove(&id).ok_or(Thing::User)?;
-            // A caller without a session has an owner's rights and keeps them.
+            // A caller without an account has an owner's rights and keeps them.
             let is_last = rank == Rank::Owner && !others.values().any(|it| *it == Rank::Owner);
             // Somebody else may have founded a pending one in this user's name.
             let is_pending = self.app.partner_status(partner) == Status::Pending;
-            if is_last && caller.session().is_some() && !is_pending {
+            if is_last && caller.account().is_some() && !is_pending {
                 return Err(AccountError::LastOwner.into());
             }
             self.move_user(transaction, user, Affiliation::Guest)

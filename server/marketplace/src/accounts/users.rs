@@ -15,11 +15,12 @@ use holdfast_engine::ids::{PartnerId, SessionId, UserId};
 use holdfast_engine::registry::{Note, Topic};
 
 use crate::Error;
-use crate::accounts::limits::{NETWORKS_KEPT, USERS_SCANNED_MAX};
+use crate::accounts::enrolment::Enrolment;
+use crate::accounts::limits::{MAILED_OWNERS_MAX, NETWORKS_KEPT, USERS_SCANNED_MAX};
 use crate::accounts::passwords::Hash;
 use crate::accounts::sealed::Sealed;
 use crate::accounts::{AccountError, Identity, Network};
-use crate::registry::{Row, Table, Transaction};
+use crate::registry::{Row, Table, Transaction, ids_of};
 
 /// A user's role, with its organisation.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Encode, Decode)]
@@ -63,6 +64,15 @@ pub struct Account {
 /// The user of an e-mail address; stored by its digest.
 #[derive(Encode, Decode)]
 pub(crate) struct Address(pub UserId);
+
+/// Stored by the id of each admin, so that they are found among all users.
+#[derive(Encode, Decode)]
+pub(crate) struct Admin;
+
+impl Row for Admin {
+    type Id = UserId;
+    const TABLE: Table = Table::Admins;
+}
 
 impl Row for User {
     type Id = UserId;
@@ -122,6 +132,9 @@ impl User {
 
     pub(crate) fn put(&self, transaction: &mut Transaction<'_>) {
         transaction.put(self.id, self);
+        if self.affiliation == Affiliation::Admin {
+            transaction.put(self.id, &Admin);
+        }
     }
 
     pub(crate) fn unless_locked(self) -> Result<Self, Error> {
@@ -152,6 +165,10 @@ impl User {
             self.end_sessions(transaction, None);
             transaction.remove::<Assignment>(self.id.0);
         }
+        if affiliation != Affiliation::Guest {
+            transaction.remove::<Enrolment>(self.id);
+        }
+        transaction.remove::<Admin>(self.id);
         let note = self.note("role_changed").changed(before.name(), affiliation.name());
         transaction.note(Note { partner: affiliation.partner().or(before.partner()), ..note });
     }
@@ -198,6 +215,13 @@ impl Identity {
             }
         }
         Ok((found, None))
+    }
+
+    /// The admins who get the marketplace's mails. One from an earlier release counts from their next sign-in.
+    pub fn mailed_admins(&self) -> impl Iterator<Item = UserId> {
+        let is_admin = |user: User| user.affiliation == Affiliation::Admin && !user.is_locked;
+        let all = ids_of::<Admin>(self.app.reader(), None);
+        all.filter(move |id| self.user(*id).is_ok_and(is_admin)).take(MAILED_OWNERS_MAX)
     }
 
     /// The digest under which an address has its account, or would get one.

@@ -117,7 +117,7 @@ impl Identity {
         Ok(before)
     }
 
-    fn move_to(
+    pub(super) fn move_to(
         &self,
         transaction: &mut Transaction<'_>,
         user: &mut User,

@@ -78,7 +78,8 @@ impl Identity {
         let id = BookingId(secret.id);
         let awaited =
             || Some(self.app.transfer(id).ok()?.filter(|it| !it.is_booked)?.booking.into());
-        let booking = self.app.reader().booking(id).or_else(awaited);
+        let archived = || self.app.node().archived_blocking(id).ok()?;
+        let booking = self.app.reader().booking(id).or_else(awaited).or_else(archived);
         let booking = booking.filter(|it| self.app.has_key(it.id, &it.guest));
         let booking = booking.ok_or(TokenRefusal::Revoked)?;
         // The address may be mistyped, and must not open what an account's password protects.

@@ -3,6 +3,7 @@
 //! **Invariant:** money is called paid or refunded only if the ledger says that it has moved.
 
 use holdfast_api_types::money::Money;
+use holdfast_api_types::payment::payee::STRIPE_PROMPTPAY;
 use holdfast_engine::booking::Booking;
 use holdfast_engine::catalogue::Hotel;
 use holdfast_engine::money::Amount;
@@ -22,11 +23,17 @@ impl Mailer {
 pub(super) fn section(words: Words, booking: &Booking, outlook: &Outlook) -> Section {
     let account = booking.account();
     let money = |amount: Amount| words.money(&Money::new(amount, booking.terms.currency));
+    let refunding = match booking.payment.method.as_str() {
+        STRIPE_PROMPTPAY => {
+            words.t("Being refunded by Stripe, which mails to ask for the bank account")
+        }
+        _ => words.t("Being refunded to the card"),
+    };
     let all = [
         (words.t("Paid"), account.received),
         (words.t("Being charged to the card"), outlook.charging),
         (words.t("Refunded"), account.refunded),
-        (words.t("Being refunded to the card"), outlook.refunding),
+        (refunding, outlook.refunding),
         (words.t("To be refunded by the hotel"), outlook.to_refund),
         (words.t("Taken back by the bank"), account.charged_back),
         (words.t("Reduction as goodwill"), account.goodwill),

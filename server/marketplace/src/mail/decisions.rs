@@ -1,4 +1,4 @@
-//! The mails that tell a hotel's owners what an admin has decided.
+//! The mails that tell a hotel's owners what an admin has decided, and the admins what waits for that.
 
 use bincode::{Decode, Encode};
 use holdfast_engine::catalogue::HotelStatus;
@@ -23,6 +23,9 @@ pub enum Decision {
         room_type: Option<RoomTypeId>,
         reason: String,
     },
+    /// To an admin: a hotel, or a change of its listing, is submitted. Needs
+    /// [`holdfast_engine::Feature::IssuerAccounts`].
+    Awaited,
 }
 
 impl Decision {
@@ -31,8 +34,10 @@ impl Decision {
             What::HotelStatusChanged(it) => match it.after.status {
                 HotelStatus::Live => Some(Self::Approved),
                 HotelStatus::Suspended => Some(Self::Suspended),
-                HotelStatus::Draft | HotelStatus::Pending => None,
+                HotelStatus::Pending => Some(Self::Awaited),
+                HotelStatus::Draft => None,
             },
+            What::ModerationChanged(it) if it.action == "proposed" => Some(Self::Awaited),
             What::ModerationChanged(it) => match (it.action.as_str(), it.after.clone()?) {
                 ("returned", reason) => Some(Self::Returned { reason }),
                 ("taken_down", reason) => {
@@ -57,6 +62,7 @@ impl Mailer {
         let mut rows = vec![row(words.t("Hotel"), name.clone())];
         let (title, text) = match decision {
             Decision::Approved => (words.t("Hotel approved"), words.t("Your hotel is on sale. Guests can find and book it.")),
+            Decision::Awaited => (words.t("Please review"), words.t("A hotel, or a change of its listing, waits for your approval.")),
             Decision::Suspended => (words.t("Hotel suspended"), words.t("Your hotel is off sale. Its bookings remain valid. Contact the marketplace.")),
             Decision::Returned { .. } => (words.t("Please correct"), words.t("The marketplace has returned what you submitted. Correct it, and submit it again.")),
             Decision::TakenDown { room_type: None, .. } => (words.t("Photo taken down"), words.t("Guests no longer see one of your photos. The portal shows which.")),
@@ -76,7 +82,12 @@ impl Mailer {
             text: text.to_owned(),
             code: String::new(),
             sections: vec![Section { title: words.t("Details"), rows }],
-            closing: closing(words, true),
+            closing: match decision {
+                Decision::Awaited => {
+                    words.t("You get this mail as an admin of the marketplace.").to_owned()
+                }
+                _ => closing(words, true),
+            },
             calendar: None,
         })
     }

@@ -4,6 +4,7 @@
 //! **Invariant:** a hotel's mail needs only its letter, because the booking may be in the archive.
 
 use bincode::{Decode, Encode};
+use holdfast_engine::booking::ledger::{Kind, State};
 use holdfast_engine::catalogue::Hotel;
 use holdfast_engine::ids::{BookingId, HotelId, UserId};
 use holdfast_replication::feed::record::Noted;
@@ -14,6 +15,7 @@ use super::page::{Page, Section};
 use super::stays::{closing, row};
 use super::steps::returned;
 use super::words::Words;
+use crate::payments::late_steps::LateSteps;
 use crate::payments::transfer::TO_REFUND;
 
 /// The tags are stored: append only.
@@ -57,7 +59,10 @@ impl Mailer {
             (None, None) => self.guest_of(&self.app.transfer(id).ok()??.booking)?,
         };
         let hotel = self.app.reader().hotel_by_id(hotel)?;
-        let [title, text] = sentences(words, action);
+        let late = self.app.row::<LateSteps>(id).ok()?.map(|it| it.steps).unwrap_or_default();
+        let disputes = late.iter().filter(|it| matches!(it.kind, Kind::Dispute | Kind::Inquiry));
+        let dispute = disputes.max_by_key(|it| it.at_ms).map_or(State::Pending, |it| it.state);
+        let [title, text] = sentences(words, action, dispute);
         let rows = vec![
             row(words.t("Reference"), id.reference()),
             row(words.t("Amount"), amount.to_owned()),
@@ -76,7 +81,7 @@ impl Mailer {
 }
 
 /// The beginning of the subject, and the first sentence.
-fn sentences(words: Words, action: Action) -> [&'static str; 2] {
+fn sentences(words: Words, action: Action, dispute: State) -> [&'static str; 2] {
     match action {
         Action::ToRefund => [
             words.t("Transfer to refund"),
@@ -88,16 +93,20 @@ fn sentences(words: Words, action: Action) -> [&'static str; 2] {
         Action::Refunded => returned(words),
         Action::Disputed => [
             words.t("Payment disputed"),
-            words.t(
-                "The card's bank has reported on a dispute or an inquiry. The booking is archived \
-                 and does not show it, so please ask the marketplace.",
-            ),
+            match dispute {
+                State::Pending => words.t(
+                    "The card's bank has opened a dispute or an inquiry. Please send the marketplace \
+                     your evidence of the stay.",
+                ),
+                State::Done => words.t("The dispute is lost, and the card's bank keeps this amount."),
+                State::Failed => words.t("The dispute or inquiry has ended, and no money is taken back."),
+            },
         ],
         Action::RefundFailed => [
             words.t("Refund failed"),
             words.t(
-                "This amount could not be refunded to the card. The booking is archived and does \
-                 not show it. Please return the guest's money yourself.",
+                "This amount could not be refunded automatically. Please return the guest's money \
+                 yourself, and record that in the portal.",
             ),
         ],
     }

@@ -11,6 +11,7 @@ use holdfast_engine::ids::{BookingId, HotelId, PartnerId, UserId};
 use holdfast_replication::feed::{Change, What};
 
 use super::Mailer;
+use super::decisions::Decision;
 use super::letter::Content;
 use super::page::{Page, Section};
 use super::stays::row;
@@ -68,9 +69,11 @@ impl Mailer {
                 "totp_disabled" => (it, Some(Subject::FactorOff), None),
                 "recovery_code_used" => (it, Some(Subject::RecoveryCode), None),
                 "locked" => (it, Some(Subject::Locked), None),
-                // A guest joins an organisation by their own act.
+                // A guest joins an organisation, or begins as an admin, by their own act.
                 "role_changed"
-                    if it.before.as_deref() == Some("guest") && change.partner.is_some() =>
+                    if it.before.as_deref() == Some("guest")
+                        && (change.partner.is_some()
+                            || it.subject.parse() == Ok(UserId(change.by.principal))) =>
                 {
                     (it, None, Some(Subject::Team))
                 }
@@ -110,10 +113,14 @@ impl Mailer {
         owners.chain(user.zip(to_user)).map(notice).map(Content::Notice).collect()
     }
 
-    /// The hourly limit of a notice, if a stranger may have entered its address.
+    /// The hourly limit of a mail that a stranger can cause, or whose address a stranger may have entered.
     pub(super) fn limit_of(&self, content: &Content) -> Option<Counted> {
         match content {
             Content::AddressChanged { before, .. } => Some(Counted::AddressNotices(before.guest)),
+            // A hotelier can submit and withdraw a change again and again.
+            Content::Decision { hotel, decision: Decision::Awaited, owner } => {
+                Some(Counted::Notices(hotel.0 ^ owner.0))
+            }
             Content::Notice(notice) => {
                 let user = self.identity.user(notice.to).ok()?;
                 let is_approved = user

@@ -14,6 +14,7 @@ use lettre::message::{Attachment, Body, MultiPart};
 use lettre::{Address, Message};
 
 use super::calendar::Calendar;
+use super::decisions::Decision;
 use super::letter::{Content, Fault};
 use super::words::Words;
 use super::{Mailer, Settings};
@@ -130,6 +131,9 @@ impl Page {
             | Content::Step { id, .. }
             | Content::Transfer { id, .. }
             | Content::Note { id, .. } => booking(id),
+            Content::Decision { hotel, decision: Decision::Awaited, .. } => {
+                (words.t("Open the console"), format!("/admin/hotels/{hotel}"))
+            }
             Content::Decision { hotel, .. } => {
                 (words.t("Open the portal"), format!("/partner/hotels/{hotel}"))
             }

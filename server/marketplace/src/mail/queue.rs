@@ -189,7 +189,11 @@ impl Mailer {
         if let Some(decision) = Decision::of(what) {
             let letter =
                 |owner| Content::Decision { hotel: hotel.id, decision: decision.clone(), owner };
-            return self.owners(hotel).into_iter().flatten().map(letter).collect();
+            return match decision {
+                Decision::Awaited if !self.app.reader().has(Feature::IssuerAccounts) => Vec::new(),
+                Decision::Awaited => self.identity.mailed_admins().map(letter).collect(),
+                _ => self.owners(hotel).into_iter().flatten().map(letter).collect(),
+            };
         }
         let (id, event) = match what {
             What::BookingConfirmed(it) => (it.after.id, Event::Confirmed),

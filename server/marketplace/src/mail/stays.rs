@@ -109,10 +109,8 @@ impl Mailer {
 
     /// Whether the guest's key exists, and yet does not open the booking.
     pub(super) fn is_unreadable(&self, id: BookingId) -> bool {
-        let reader = self.app.reader();
-        reader.booking(id).is_some_and(|booking| {
-            reader.guest_key(booking.guest.guest, booking.guest.key).is_some()
-                && self.app.personal_of(&booking).is_none()
+        self.app.reader().booking(id).is_some_and(|booking| {
+            self.app.has_key(id, &booking.guest) && self.app.personal_of(&booking).is_none()
         })
     }
 

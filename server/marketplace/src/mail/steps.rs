@@ -143,13 +143,13 @@ fn sentences(words: Words, step: &Step) -> [&'static str; 2] {
             [words.t("Payment received"), words.t("Your card was charged this amount.")]
         }
         (Kind::Refund | Kind::ProviderRefund, State::Failed) => {
-            [words.t("Refund failed"), words.t("This amount could not be refunded to the card.")]
+            [words.t("Refund failed"), words.t("This amount could not be refunded automatically.")]
         }
         (Kind::Refund | Kind::ProviderRefund, _) if step.by_hand => returned(words),
         (Kind::Refund | Kind::ProviderRefund, _) => [
             words.t("Refund made"),
             words.t(
-                "This amount was refunded to your card. Your bank may need some days to show it.",
+                "This amount was refunded to your card or bank account. Your bank may need some days to show it.",
             ),
         ],
         (Kind::Dispute, State::Pending) => [

@@ -23,9 +23,10 @@ use super::limits::PERSON_SEARCH_WAIT_MAX;
 use crate::Error;
 use crate::accounts::Network;
 use crate::bookings::view::{current_transfer, show_booking};
+use crate::payments::late_steps::with_late_steps;
 
 impl Privacy {
-    /// Mails a booking's token to its address, if a booking in memory or a PromptPay code has both this
+    /// Mails a booking's token to its address, if a booking or a PromptPay code has both this
     /// reference and this address. The guest can ask again if the mail is lost.
     pub async fn look_up_booking(
         &self,
@@ -61,14 +62,7 @@ impl Privacy {
             return Ok(());
         };
         let found = self.search(turn.ok(), move |privacy| {
-            let awaited = privacy.app.unbooked_transfer(&reference)?.map(|it| Arc::new(it.booking));
-            let mut found = awaited.filter(|booking| person.has(booking));
-            privacy.app.reader().look_up_bookings(Lookup::reference(&reference), |booking| {
-                if person.has(&booking) && booking.id.reference() == reference {
-                    found = Some(booking);
-                }
-            });
-            Ok(found)
+            privacy.by_reference(&reference, |booking| person.has(booking))
         });
         if let Some(booking) = found.await? {
             self.identity.mail_booking_token(&booking, language).await;
@@ -128,13 +122,22 @@ impl Privacy {
     ) -> Result<Option<BookingId>, Error> {
         let reference = spoken::reference(text);
         let found = self.search(None, move |it| {
-            let lookups = vec![Lookup::reference(&reference)];
-            let is_it = |it: &Booking| it.terms.hotel == hotel && it.id.reference() == reference;
-            let awaited = it.app.unbooked_transfer(&reference)?.map(|it| Arc::new(it.booking));
-            let booked = it.newest_bookings(Some(lookups), 1, is_it)?.pop();
-            Ok(booked.or(awaited.filter(|it| is_it(it))))
+            it.by_reference(&reference, |booking| booking.terms.hotel == hotel)
         });
         Ok(found.await?.map(|booking| booking.id))
+    }
+
+    /// A booking in memory or archived, or else what a PromptPay code would book. Blocks.
+    fn by_reference(
+        &self,
+        reference: &str,
+        is_wanted: impl Fn(&Booking) -> bool,
+    ) -> Result<Option<Arc<Booking>>, Error> {
+        let is_it = |it: &Booking| it.id.reference() == reference && is_wanted(it);
+        let awaited = self.app.unbooked_transfer(reference)?.map(|it| Arc::new(it.booking));
+        let booked =
+            self.newest_bookings(Some(vec![Lookup::reference(reference)]), 1, is_it)?.pop();
+        Ok(booked.or(awaited.filter(|it| is_it(it))))
     }
 
     /// The booking with this reference, for an operator.
@@ -172,6 +175,6 @@ impl Privacy {
             node.for_each_archived(consider)
         };
         read.map_err(unreadable_archive)?;
-        Ok(found.into_values().rev().collect())
+        Ok(found.into_values().rev().map(|it| with_late_steps(self.app.reader(), it)).collect())
     }
 }

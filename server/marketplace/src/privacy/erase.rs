@@ -44,7 +44,7 @@ pub(crate) struct Traces {
 impl Marketplace {
     /// Erases the caller. Searches whole tables.
     pub async fn erase_own_data(&self, caller: &Principal) -> Result<Done<()>, Error> {
-        Ok(self.privacy.erase(caller, Named::User(caller.user), false).await?.with(()))
+        Ok(self.privacy.erase(caller, Named::User(caller.own_id()), false).await?.with(()))
     }
 }
 
@@ -109,10 +109,15 @@ impl Privacy {
             }
             let mut steps = privacy.steps_for_other_addresses(&person, &guests)?;
             steps.extend(privacy.steps(&planned, &guests)?);
-            Ok(steps)
+            Ok((steps, found.bookings))
         });
+        let (steps, bookings) = searched.await?;
+        // First, because a repetition after a failure would no longer find these bookings.
+        for booking in bookings.values() {
+            self.app.delete_card_of(booking).await?;
+        }
         let mut done = None;
-        for (step, traces) in searched.await? {
+        for (step, traces) in steps {
             let id = self.app.mint(0);
             let erased = self.app.transact(|transaction| {
                 transaction.by_caller(by)?;

@@ -11,6 +11,7 @@ use holdfast_api_types::saved_search::SavedSearchView;
 
 use crate::accounts::view::user_view;
 use crate::bookings::view::show_booking;
+use crate::payments::late_steps::with_late_steps;
 use crate::privacy::limits::EXPORT_ITEMS_MAX;
 use crate::receipts::Receipts;
 use crate::saved_searches::saved_searches_of;
@@ -23,15 +24,16 @@ impl Marketplace {
         let app = &self.app;
         let turn = self.privacy.turn().await?;
         app.catch_up().await?;
-        let (account, sessions) = match self.accounts.account(caller.user) {
+        let (account, sessions) = match self.accounts.account(caller.own_id()) {
             Ok(account) => (Some(account), self.list_sessions(caller)?),
             Err(Error::NotFound(Thing::User)) => (None, Vec::new()),
             Err(error) => return Err(error),
         };
-        let ownership = app.ownership(caller.user)?;
+        let ownership = app.ownership(caller.own_id())?;
         let verified = account.as_ref().filter(|_| ownership.has_whole_address());
         let addresses = verified.map(|it| self.accounts.addresses_of(&it.user));
-        let person = self.privacy.person(Some(caller.user), addresses.unwrap_or_default());
+        let mut person = self.privacy.person(Some(caller.own_id()), addresses.unwrap_or_default());
+        person.alias = Some(caller.user).filter(|it| *it != caller.own_id());
         let found = self.privacy.search(Some(turn), move |privacy| privacy.find(&person)).await?;
 
         let now = app.now_ms();
@@ -39,7 +41,8 @@ impl Marketplace {
         let mut receipts = Vec::new();
         for booking in found.bookings.values().rev() {
             let hotel = app.hotel_of(&booking.terms)?;
-            let mut view = show_booking(app, &hotel, booking);
+            let mut view =
+                show_booking(app, &hotel, &with_late_steps(app.reader(), booking.clone()));
             // By number, because the lines lack the rooms that were given up.
             view.room_guests = app.personal_of(booking).and_then(|it| it.extras.room_guests);
             bookings.push(view);
@@ -53,7 +56,10 @@ impl Marketplace {
             holds.push(HoldView::of(hold, hold.status_at(now), &names));
         }
         let waitlist = found.waitlist.iter().map(|entry| show_entry(app, entry));
-        let saved = saved_searches_of(app, caller.user)?;
+        let mut saved = saved_searches_of(app, caller.user)?;
+        if caller.user != caller.own_id() {
+            saved.extend(saved_searches_of(app, caller.own_id())?);
+        }
         let saved = saved.iter().map(|it| SavedSearchView::of(it.id, it.created_ms, &it.draft));
         let invitations = found.invitations.iter().map(|(invitation, invitee)| InvitedView {
             id: invitation.id.to_string(),
@@ -75,6 +81,7 @@ impl Marketplace {
             waitlist: waitlist.collect::<Result<_, _>>()?,
             saved_searches: saved.collect::<Result<_, _>>()?,
             invitations: invitations.collect(),
+            slips: found.slips,
         })
     }
 }

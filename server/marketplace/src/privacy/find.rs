@@ -10,6 +10,7 @@ use std::sync::Arc;
 
 use holdfast_api_types::error::Unavailable;
 use holdfast_api_types::organisation::Invitee;
+use holdfast_api_types::payment::claim::SlipView;
 use holdfast_engine::Principal as Booker;
 use holdfast_engine::booking::{Booking, Status};
 use holdfast_engine::hold::Hold;
@@ -23,13 +24,15 @@ use crate::accounts::teams::Invitation;
 use crate::bookings::ownership::Ownership;
 use crate::payments::by_hand::Open;
 use crate::privacy::Privacy;
-use crate::privacy::limits::{EXPORT_ITEMS_MAX, PERSON_SEARCH_WAIT_MAX};
+use crate::privacy::limits::{EXPORT_ITEMS_MAX, EXPORT_SLIPS_MAX, PERSON_SEARCH_WAIT_MAX};
 use crate::{App, Error};
 
 /// Who is searched for.
 #[derive(Clone)]
 pub(crate) struct Person {
     pub user: Option<UserId>,
+    /// The id under which they book while an issuer's claims give them a role.
+    pub alias: Option<UserId>,
     /// The digests of their address's spellings, if it is known to be theirs.
     pub addresses: Vec<u128>,
     /// The ids of that address's keys.
@@ -50,6 +53,7 @@ pub(crate) struct PersonalRecords {
     pub holds: Vec<Hold>,
     pub waitlist: Vec<Arc<Entry>>,
     pub invitations: Vec<(Invitation, Invitee)>,
+    pub slips: Vec<SlipView>,
     /// Whether a stay is not over, even one that is left out.
     pub has_open_stay: bool,
     /// Whether the ledger of a booking in memory is not settled.
@@ -57,9 +61,13 @@ pub(crate) struct PersonalRecords {
 }
 
 impl Person {
+    fn ids(&self) -> impl Iterator<Item = UserId> {
+        self.user.into_iter().chain(self.alias)
+    }
+
     /// Together they find all bookings that the person [has](Self::has).
     pub(super) fn lookups(&self) -> impl Iterator<Item = Lookup> {
-        let user = self.user.map(|user| Lookup::principal(Booker::Guest(user.0)));
+        let user = self.ids().map(|user| Lookup::principal(Booker::Guest(user.0)));
         self.addresses
             .iter()
             .copied()
@@ -70,12 +78,12 @@ impl Person {
 
     pub(super) fn has(&self, booking: &Booking) -> bool {
         let sealed = &booking.guest;
-        self.user.is_some_and(|user| booking.principal == Booker::Guest(user.0))
+        self.ids().any(|user| booking.principal == Booker::Guest(user.0))
             || (self.addresses.contains(&sealed.guest)
                 && self.keys.contains(&sealed.key)
                 && !self.app.is_erased_for(booking.id, sealed.key))
             || self.ownership.is_addressee(&self.app, booking)
-            || self.ownership.has_paid_for(booking)
+            || self.ownership.has_adopted(booking)
     }
 }
 
@@ -83,7 +91,7 @@ impl Privacy {
     pub(crate) fn person(&self, user: Option<UserId>, addresses: Vec<u128>) -> Person {
         let keys = addresses.iter().flat_map(|it| self.app.reader().guest_key_ids(*it)).collect();
         let ownership = user.and_then(|user| self.app.ownership(user).ok()).unwrap_or_default();
-        Person { user, addresses, keys, ownership, app: self.app.clone() }
+        Person { user, alias: None, addresses, keys, ownership, app: self.app.clone() }
     }
 
     /// Waits until other users' searches have ended.
@@ -123,13 +131,15 @@ impl Privacy {
             });
             read.map_err(unreadable_archive)?;
         }
-        if let Some(user) = person.user {
-            found.holds = reader.holds_by(Booker::Guest(user.0));
-            found.waitlist = reader.waitlist_entries_by(Booker::Guest(user.0));
+        for user in person.ids() {
+            found.holds.extend(reader.holds_by(Booker::Guest(user.0)));
+            found.waitlist.extend(reader.waitlist_entries_by(Booker::Guest(user.0)));
         }
         for address in &person.addresses {
             found.invitations.extend(self.identity.invitations_to(*address));
         }
+        found.slips =
+            self.app.slips(|booking| person.has(booking)).take(EXPORT_SLIPS_MAX).collect();
         keep_newest(&mut found.holds, |hold| hold.terms.id.0);
         keep_newest(&mut found.waitlist, |entry| entry.id.0);
         keep_newest(&mut found.invitations, |(invitation, _)| invitation.id.0);
@@ -137,8 +147,7 @@ impl Privacy {
     }
 
     /// Whether a hotel's list has a refund for the person. Only the list knows of a transfer that
-    /// has booked nothing, and of what is left to refund of an archived booking, whose ledger no
-    /// longer changes.
+    /// has booked nothing, and a search does not count the money of an archived booking.
     pub(crate) async fn is_owed_refund(&self, person: &Person) -> Result<bool, Error> {
         let owed: Vec<BookingId> = self
             .app
@@ -146,10 +155,7 @@ impl Privacy {
             .filter_map(|(_, open)| open.may_be_owed().then_some(open.booking))
             .collect();
         for id in owed {
-            let mut booking = self.app.reader().booking(id);
-            if booking.is_none() {
-                booking = self.app.node().archived(id).await.map_err(unreadable_archive)?;
-            }
+            let mut booking = self.app.any_booking(id).await?;
             if booking.is_none() {
                 booking = self.app.transfer(id)?.map(|transfer| Arc::new(transfer.booking));
             }

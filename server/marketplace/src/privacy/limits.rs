@@ -23,3 +23,6 @@ pub const PURGE_WITHIN_MIN: Duration = Duration::from_secs(60);
 pub const PURGE_LOOK_EVERY: Duration = Duration::from_secs(60);
 /// How long a purge of erased keys may wait before it raises an alarm.
 pub const PURGE_ALARM_AFTER: Duration = Duration::from_secs(2 * 3_600);
+
+/// Slips of claims in one export. A guest gets 20 unpaid codes a day.
+pub const EXPORT_SLIPS_MAX: usize = 64;

@@ -9,6 +9,7 @@ use holdfast_engine::booking::{Booking, Payment};
 use holdfast_engine::ids::BookingId;
 use holdfast_engine::money::{Amount, ratio};
 
+use crate::payments::late_steps::LateSteps;
 use crate::receipts::issued::{Document, Issued, next_id};
 use crate::receipts::share;
 use crate::receipts::stored::{Baht, Credit, Letterhead, OfBooking, Parts, Receipt, Supplement};
@@ -29,14 +30,11 @@ impl From<Error> for Unwritten {
 
 /// Issues every credit note that the booking lacks. Rules 2 must be in force.
 pub async fn issue_due(app: &App, id: BookingId) -> Result<(), Error> {
-    if !app.has_row::<OfBooking>(id) {
+    // The documents of a booking with late steps may be in the archive.
+    if !app.has_row::<OfBooking>(id) && !app.has_row::<LateSteps>(id) {
         return Ok(());
     }
-    let known = match app.reader().booking(id) {
-        Some(booking) => Some(booking),
-        None => app.node().archived(id).await.map_err(|_| Error::Internal)?,
-    };
-    let Some(known) = known else { return Ok(()) };
+    let Some(known) = app.any_booking(id).await? else { return Ok(()) };
     loop {
         match app.transact(|transaction| write(app, transaction, &known)).await {
             Ok(_) => {}
@@ -71,6 +69,7 @@ fn write(app: &App, transaction: &mut Transaction<'_>, known: &Booking) -> Resul
     let record = Receipt {
         id,
         issued_ms: app.now_ms(),
+        paid_ms: None,
         buyer,
         items: share::spread(parts[0], receipt.items.clone()).ok_or(Error::Internal)?,
         parts,

@@ -11,10 +11,12 @@ use holdfast_api_types::receipt::ReceiptId;
 use holdfast_engine::Event;
 use holdfast_engine::Feature;
 use holdfast_engine::ids::BookingId;
+use holdfast_engine::registry::Topic;
 use holdfast_replication::Follower;
 use tokio::time::sleep;
 
 use crate::jobs::{Changes, Job, OnLoss};
+use crate::payments::late_steps::LateSteps;
 use crate::receipts::archive;
 use crate::receipts::limits::{
     CREDIT_BOOKINGS_PER_LOOK, CREDIT_CHANGES_MAX, CREDIT_NOTES_AGAIN_AFTER, CREDIT_NOTES_LOOK_EVERY,
@@ -39,6 +41,11 @@ impl Change {
         match event {
             Event::Paid { booking, .. } | Event::BookingArchived(booking) => {
                 Some(Self::Ledger(booking.id))
+            }
+            Event::Noted(note)
+                if note.topic == Topic::Payment && note.subject.parse::<BookingId>().is_ok() =>
+            {
+                note.subject.parse().ok().map(Self::Ledger)
             }
             Event::Noted(note) => note.after.as_deref()?.parse().ok().map(Self::Document),
             _ => None,
@@ -68,13 +75,14 @@ impl CreditNotes {
     async fn lead(self, app: App) {
         let mut is_scanning = false;
         let mut scanned = None;
-        let mut failed = BTreeSet::new();
+        let mut again = BTreeSet::new();
         let mut retry_at = clock::timer();
         while app.node().leads() && app.reader().has(Feature::TaxDocuments) {
             let changes = self.0.take();
             if changes.is_none() {
                 is_scanning = true;
                 scanned = None;
+                again.extend(ids_of::<LateSteps>(app.reader(), None));
             }
             let mut ids = bookings_of(&app, changes.unwrap_or_default());
             if is_scanning {
@@ -84,11 +92,11 @@ impl CreditNotes {
                 ids.extend(next);
             }
             if retry_at <= clock::timer() {
-                ids.append(&mut failed);
+                ids.append(&mut again);
             }
             for id in ids {
                 let Err(error) = Box::pin(archive::settle(&app, id)).await else { continue };
-                if failed.is_empty() {
+                if again.is_empty() {
                     retry_at = clock::timer() + CREDIT_NOTES_AGAIN_AFTER;
                     tracing::warn!(
                         ?error, booking = %id,
@@ -97,7 +105,7 @@ impl CreditNotes {
                          archive and the room in its registry"
                     );
                 }
-                failed.insert(id);
+                again.insert(id);
             }
             sleep(CREDIT_NOTES_LOOK_EVERY).await;
         }

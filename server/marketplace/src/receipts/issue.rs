@@ -120,6 +120,7 @@ impl Receipts<'_> {
             booking: booking.id,
             owner: booking.principal,
             issued_ms,
+            paid_ms: self.app.reader().has(Feature::PaymentClaims).then(|| share::paid_ms(booking)),
             letterhead: self.app.sealer().digest(&encode(&(hotel.id, &head))),
             buyer: buyer.and_then(|(buyer, key)| self.app.seal_like(key, id, &encode(&buyer))),
             is_tax_invoice,

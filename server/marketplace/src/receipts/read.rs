@@ -192,6 +192,7 @@ impl Receipts<'_> {
             status: if receipt.voided.is_some() { Status::Voided } else { Status::Issued },
             tax_invoice: receipt.is_tax_invoice,
             issued_at: instant::local(receipt.issued_ms, &zone),
+            paid_at: receipt.paid_ms.map(|at| instant::local(at, &zone)),
             hotel_id: hotel.id.to_string(),
             hotel_name: Text::from(&head.hotel),
             seller: head.seller.as_ref().map(SellerView::from),

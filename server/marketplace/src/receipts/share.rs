@@ -9,6 +9,7 @@ use holdfast_engine::Reader;
 use holdfast_engine::booking::account::beyond;
 use holdfast_engine::booking::ledger::{Kind, State};
 use holdfast_engine::booking::{Booking, Status};
+use holdfast_engine::civil::LogTimeMs;
 use holdfast_engine::money::{Amount, split};
 
 use crate::receipts::stored::{Item, Parts};
@@ -63,6 +64,13 @@ pub fn held(booking: &Booking) -> Amount {
     let open = steps.filter(|step| step.kind == Kind::Dispute && step.state == State::Pending);
     let has = booking.account().kept().saturating_add(authorised);
     open.fold(has, |sum, dispute| sum.saturating_add(dispute.amount))
+}
+
+/// When money last came. An authorisation counts, as in [`held`].
+pub fn paid_ms(booking: &Booking) -> LogTimeMs {
+    let steps = booking.payment.entries().map(|(_, step)| step);
+    let paid = steps.filter(|step| step.kind.takes() && step.state == State::Done);
+    paid.map(|step| step.at_ms).max().unwrap_or(booking.created_ms)
 }
 
 /// What a new receipt may state: [`held`], without what is disputed or is to be refunded.

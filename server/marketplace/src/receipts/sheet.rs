@@ -52,6 +52,9 @@ impl Sheet {
             pair("Check-in", "เช็กอิน", it.date(&view.check_in)),
             pair("Check-out", "เช็กเอาต์", it.date(&view.check_out)),
         ];
+        if let Some(at) = &view.paid_at {
+            facts.insert(2, pair("Date of payment", "วันที่ชำระเงิน", it.date(at)));
+        }
         if let Some(receipt) = &view.corrects {
             facts.push(pair("Corrects", "อ้างอิงเลขที่", number(receipt.number)));
             facts.push(pair("Issued on", "ลงวันที่", it.date(&receipt.issued_at)));

@@ -19,13 +19,15 @@ pub type Parts = [Amount; 4];
 
 /// A receipt or, with a [`Credit`], a credit note. Its amounts are at least 0. Stored by its id, which
 /// [`id_of`] makes.
-#[derive(Debug, Clone, Encode, Decode)]
+#[derive(Debug, Clone)]
 pub struct Receipt {
     pub id: u128,
     pub booking: BookingId,
     /// Who made the booking, and so may read this.
     pub owner: Principal,
     pub issued_ms: LogTimeMs,
+    /// When the last of its money came. Needs [`holdfast_engine::Feature::PaymentClaims`].
+    pub paid_ms: Option<LogTimeMs>,
     /// The id of a [`Letterhead`].
     pub letterhead: u128,
     /// A [`holdfast_api_types::receipt::Buyer`]; `None` if the guest was erased before.
@@ -41,6 +43,9 @@ pub struct Receipt {
     pub replaces: Vec<u32>,
     pub voided: Option<Voided>,
 }
+
+holdfast_engine::stored!(Receipt { id, booking, owner, issued_ms, letterhead } tagged { 1 => paid_ms }
+    { buyer, is_tax_invoice, purpose, nights, currency, items, parts, replaces, voided });
 
 /// Rooms of one type; without them, a fee.
 #[derive(Debug, Clone, PartialEq, Eq)]

@@ -7,6 +7,8 @@ use std::fmt::Display;
 
 use holdfast_engine::ids::{BookingId, HoldId, HotelId, RatePlanId, RoomTypeId, UserId};
 use holdfast_engine::{Night, Reader};
+use holdfast_marketplace::payments::late_steps::{LateSteps, with_late_steps};
+use holdfast_marketplace::registry::Row as _;
 use holdfast_replication::Node;
 use holdfast_replication::feed::record::{Booking, Changed, Rooms, Term, Terms};
 use holdfast_replication::feed::{Change, What};
@@ -93,7 +95,12 @@ impl Touched {
                 }
             }
             What::PaymentChanged(it) => note(&mut self.payments, it.booking),
-            What::PaymentNoted(it) => it.subject.clone(),
+            What::PaymentNoted(it) => {
+                let has_steps =
+                    |id: &BookingId| state.registry().version(LateSteps::key(*id)).is_some();
+                self.payments.extend(it.subject.parse().ok().filter(has_steps));
+                it.subject.clone()
+            }
             What::UserChanged(it) => note(&mut self.users, it.subject.parse().ok()?),
             What::NightsRetired(it) => {
                 self.first_night = it.first;
@@ -142,7 +149,8 @@ impl Touched {
         }
         let booking = |id| match state.booking(id) {
             Some(booking) => Ok(booking),
-            None => found(id, Handle::current().block_on(node.archived(id))?),
+            None => found(id, Handle::current().block_on(node.archived(id))?)
+                .map(|it| with_late_steps(state, it)),
         };
         for id in self.payments.into_iter().filter(|id| !self.bookings.contains_key(id)) {
             rows.paid(&*booking(id)?);

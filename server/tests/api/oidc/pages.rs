@@ -276,18 +276,17 @@ async fn every_page_that_is_offered_at_a_first_visit_opens() {
             visited += 1;
         }
         assert!(offered.iter().any(|path| path == wanted), "{offered:?}");
-        assert!(!offered.iter().any(|path| path.ends_with("/users") || path.ends_with("/erase")));
+        assert!(!offered.iter().any(|path| path.ends_with("/erase")));
         says(&browser.get("/profile").await, 200, "<code>usr_");
         if group == "guest" {
-            says(&browser.get("/partner").await, 200, "no longer see the bookings");
-        } else if group == "admin" {
-            assert_eq!(browser.get("/admin/users").await.header("location"), Some("/admin"));
-            says(&browser.get("/admin/audit").await, 200, "Hotel, partner or id");
+            says(&browser.get("/partner").await, 200, "Verify your e-mail address at the sign-in");
+        } else {
+            assert!(offered.iter().any(|path| path.ends_with("/users")), "{offered:?}");
         }
     }
 
     let mut nobody = Browser::of(&app);
-    for path in ["/password/forgot", "/password/reset", "/verify", "/invitations/accept"] {
+    for path in ["/password/forgot", "/password/reset", "/verify"] {
         assert_eq!(nobody.get(path).await.header("location"), Some("/login"), "{path}");
     }
     let forged = "/unsubscribe?token=forged";

@@ -17,7 +17,7 @@ pub async fn from_sign_up_to_refund(site: &mut Site) {
     upload_rates(&mut owner).await;
     owner.follow("Overview").await;
     owner.press("Submit for approval", &[]).await;
-    approve(&mut admin).await;
+    approve(site, &mut admin).await;
     site.open_mail(&mut owner, "Hotel approved").await;
     owner.must_see("Your hotel is on sale");
     hire_front_desk(site, &mut owner).await;
@@ -77,10 +77,8 @@ async fn wait_for_job(owner: &mut Person) {
     .await;
 }
 
-/// No mail tells the admin of the application: it is found in the console's queue.
-async fn approve(admin: &mut Person) {
-    admin.follow("Console").await;
-    admin.follow(HOTEL).await;
+async fn approve(site: &mut Site, admin: &mut Person) {
+    site.open_mail(admin, "Please review").await;
     admin.press("Approve the partner", &[]).await;
     admin.press("Approve the hotel", &[]).await;
 }

@@ -26,9 +26,6 @@ struct Row {
 
 pub async fn page(ctx: PageContext) -> Answer {
     ctx.may(Operation::ListUsers).await?;
-    if ctx.uses_issuer() {
-        return ctx.see("/admin");
-    }
     let (ctx, list) = match found(&ctx) {
         Ok(list) => (ctx, list),
         Err(problem) => (ctx.with_problem(problem), List { items: Vec::new(), next_cursor: None }),

@@ -5,6 +5,7 @@
 
 use holdfast_marketplace::accounts::oidc::limits::FETCH_PAUSE_S;
 use holdfast_marketplace::accounts::oidc::sign_in::{Attempt, Failure, SignIn};
+use holdfast_marketplace::accounts::{AccountError, Error};
 use holdfast_marketplace::waits;
 use http::{HeaderMap, HeaderValue, StatusCode, header};
 
@@ -77,8 +78,22 @@ async fn finish(
         return Err(Failure::of_callback(&error, attempt));
     }
     let (attempt, code) = attempt.zip(ctx.param("code")).ok_or(Failure::Expired)?;
-    let (principal, session) = waits::outside(Box::pin(issuer.finish(attempt, &code))).await?;
-    let mut answer = ctx.see(next.unwrap_or(home(principal.role)));
+    let (mut person, session) = waits::outside(Box::pin(issuer.finish(attempt, &code))).await?;
+    person.profile.iter_mut().for_each(|profile| profile.language = ctx.language);
+    let enrolled = Box::pin(ctx.state.accounts.enrol(&person)).await;
+    let next = match ctx.state.accounts.principal_of(&person) {
+        Ok(principal) => next.unwrap_or(home(principal.role)),
+        Err(error) => return Ok(Err(error.into())),
+    };
+    let mut answer = match enrolled {
+        Ok(()) => ctx.see(next),
+        Err(Error::Account(AccountError::EmailTaken)) => ctx.done(
+            next,
+            ctx.t("Another account here has your e-mail address, so you cannot join a team. Contact the marketplace."),
+        ),
+        // The person has what the claims give, until their next sign-in.
+        Err(_) => ctx.see(next),
+    };
     if let Ok(reply) = &mut answer {
         ctx.site.keep_issuer_session(&session, reply.headers_mut())?;
     }
@@ -150,9 +165,14 @@ fn failed(ctx: &PageContext, failure: Failure, next: &str, sign_out: Option<&str
 }
 
 impl PageContext {
-    /// Whether people sign in at an external issuer, and so have no account here.
+    /// Whether people sign in at an external issuer, and so have no password here.
     pub fn uses_issuer(&self) -> bool {
         self.site.issuer().is_some()
+    }
+
+    /// Somebody who is signed in at an issuer has one only with a verified address.
+    pub fn has_account(&self) -> bool {
+        self.user.as_ref().is_some_and(|user| user.principal.account().is_some())
     }
 
     /// The reply to a form whose session has ended. Signing in leads back to `page`.

@@ -26,7 +26,7 @@ const NAMES_SHOWN: usize = 3;
 
 /// The metric, the values that need a person, the area, the problem and the remedy.
 #[rustfmt::skip]
-const CHECKS: [(&str, Range<f64>, &str, &str, &str); 14] = [
+const CHECKS: [(&str, Range<f64>, &str, &str, &str); 15] = [
     ("job_dead", ANY, "cluster", "the job {label} has died", "Restart the node, and report it."),
     ("output_lines_dropped_total", ANY, "disks", "log lines dropped since the start: {value}",
         "Check the program or the disk that takes the node's standard error."),
@@ -43,6 +43,8 @@ const CHECKS: [(&str, Range<f64>, &str, &str, &str); 14] = [
     ("mails_paused", ANY, "mail", "all mails wait", "Check [mail] and the mail server. The node's log says why."),
     ("payments_failing", ANY, "payments", "bookings whose charge or refund has no result: {value}",
         "Check the provider. The node's log names the bookings."),
+    ("payment_differences", ANY, "payments", "payments and refunds that differ from Stripe's: {value}",
+        "List them with GET /v1/admin/payments/differences, and see docs/guides/payments.md."),
     ("payment_provider_errors_total{cause=\"account\"}", ANY, "payments",
         "the provider has refused the account since the start", "Check [payments] and the provider's dashboard."),
     ("mirror_failing", ANY, "mirror", "it cannot reach or write the mirror", MIRROR),

@@ -6,13 +6,14 @@ use std::sync::Arc;
 
 use holdfast_api_types::booking::draft::Personal;
 use holdfast_api_types::change::ChangeDraft;
-use holdfast_api_types::error::Error;
+use holdfast_api_types::error::{Error, PaymentError};
 use holdfast_api_types::limits::ROOM_GUESTS_MAX;
 use holdfast_api_types::room::RoomDraft;
-use holdfast_engine::booking::Booking;
 use holdfast_engine::booking::cause::{Cause, Fee};
+use holdfast_engine::booking::{AT_HOTEL, Booking};
 use holdfast_engine::command::{Act, Along, Modify, Pay};
 use holdfast_engine::hold::Terms;
+use holdfast_engine::money::Amount;
 use holdfast_engine::stay::{self, Changed, StayRequest};
 use holdfast_engine::{Code, Command, Idempotency, Refusal};
 
@@ -80,7 +81,7 @@ impl Change<'_> {
         let currency = self.found.booking.terms.currency;
         let cause = self.by.cause(self.found, &self.draft.cause)?;
         let wanted = self.stay_request()?;
-        let needs_result = !self.by.may_enlarge(&self.found.booking.terms);
+        let needs_result = !self.by.may_enlarge(&self.found.booking.terms) || self.cannot_prepay();
         let result = match self.changed(&wanted, &cause) {
             Err(error) if needs_result && self.found.check_version(self.version).is_ok() => {
                 return Err(error);
@@ -96,6 +97,14 @@ impl Change<'_> {
             app.verb(Act::Modify(modify.into()), cause, result.map(|it| it.fee), currency)?;
         self.keep_agreed().await?;
         changed(app.submit(Command { idempotency: key, ..Command::plain(verb) }, None).await?)
+    }
+
+    /// Whether the caller is a guest who pays at the hotel, for rooms without a deposit.
+    fn cannot_prepay(&self) -> bool {
+        let booking = &self.found.booking;
+        booking.payment.method == AT_HOTEL
+            && self.by.acting_on(booking).is_guest()
+            && booking.terms.deposit_due() == Amount::ZERO
     }
 
     /// What the change would retain now; `None` if it would be refused.
@@ -199,6 +208,9 @@ impl Change<'_> {
         let caller = self.by.acting_on(booking);
         let changed = self.ask_engine(wanted, cause, |change| change.check()).map_err(judged)?;
         self.by.check_enlargement(&booking.terms, &changed.terms)?;
+        if self.cannot_prepay() && changed.terms.deposit_due() > Amount::ZERO {
+            return Err(PaymentError::NeedsDeposit.into());
+        }
         if let Some(unpaid) =
             reader.unpaid_after(caller, booking, &changed.terms, self.by.app.now_ms())
         {

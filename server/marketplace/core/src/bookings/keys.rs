@@ -23,7 +23,7 @@ pub struct BookingKeys {
     pub former: Vec<(u128, u128)>,
     /// The keys that open nothing of this booking any more, although other guests may still need them.
     pub erased: BTreeSet<u128>,
-    /// When the last correction's address was entered, and the one before, which stays if that correction fails.
+    /// When each of the latest addresses was entered. A correction may fail, or lose to another one.
     entered: BTreeMap<u128, LogTimeMs>,
 }
 
@@ -75,7 +75,12 @@ impl OnBehalfOf<'_> {
                 check_room(keys.former.len(), ADDRESSES_MAX)?;
                 keys.former.push(old);
             }
-            keys.entered.retain(|address, _| *address == old.0);
+            let others = keys.entered.iter().filter(|(address, _)| **address != old.0);
+            if let Some((&oldest, _)) = others.min_by_key(|(_, at)| **at)
+                && keys.entered.len() > ADDRESSES_MAX
+            {
+                keys.entered.remove(&oldest);
+            }
             keys.entered.insert(new.guest, self.app.now_ms());
             transaction.put(booking.id, &keys);
             let id = grant_id(booking.id, new.guest);

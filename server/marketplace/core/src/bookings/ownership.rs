@@ -105,13 +105,13 @@ impl Ownership {
 
     /// Whether the account may act on the booking as its visitor.
     pub(super) fn includes(&self, app: &App, booking: &Booking) -> bool {
-        self.has_paid_for(booking)
+        self.has_adopted(booking)
             || (self.is_addressee(app, booking)
                 && app.visitor_for(booking.guest.guest, booking.id, booking.principal).is_some())
     }
 
     /// Whether the account has signed in between the booking's hold and its payment.
-    pub fn has_paid_for(&self, booking: &Booking) -> bool {
+    pub fn has_adopted(&self, booking: &Booking) -> bool {
         self.holds.contains(&(booking.terms.id, booking.principal))
     }
 
@@ -140,8 +140,7 @@ impl App {
 impl OnBehalfOf<'_> {
     /// `None` unless the caller is a guest with an account.
     pub fn own_ownership(self) -> Option<Ownership> {
-        self.principal.session().filter(|_| self.acting().is_guest())?;
-        self.app.row(self.principal.user).ok()?
+        self.app.row(self.principal.account().filter(|_| self.acting().is_guest())?).ok()?
     }
 
     pub fn owns_as_visitor(self, booking: &Booking) -> bool {

@@ -33,7 +33,7 @@ use crate::holds::expected_in;
 use crate::idempotency::Begun;
 use crate::payments::promptpay::PromptPay;
 use crate::payments::transfer::Transfer;
-use crate::payments::{AUTHORISATIONS, Authorisation, Charge, PaymentProvider};
+use crate::payments::{AUTHORISATIONS, Authorisation, Charge, PaymentProvider, Purpose};
 use crate::permissions::Access;
 use crate::waits;
 
@@ -138,7 +138,9 @@ impl Purchase<'_> {
         let name = self.name_in_hold(&hold)?;
         let expected_total = expected_in(self.draft.expected_total.as_ref(), hold.terms.currency)?;
         match method {
-            Method::Provider(provider) if provider.takes(hold.terms.currency) => {
+            Method::Provider(provider)
+                if methods::acceptance(provider, &hold.terms) == Acceptance::Accepted =>
+            {
                 // A payment that has begun must be able to end.
                 if !matches!(hold.status_at(self.by.app.now_ms()), Status::Confirming(_)) {
                     self.check_declines()?;
@@ -155,6 +157,10 @@ impl Purchase<'_> {
         let payment = self.payment(intent, &terms);
         let amount = payment.amount;
         match method {
+            // A free stay needs no transfer.
+            Method::Provider(provider) if amount == Amount::ZERO && !provider.keeps_card() => {
+                self.confirm(terms.id, payment).await
+            }
             Method::Provider(provider) => self.pay_by(provider, &hotel, &terms, payment).await,
             Method::AtHotel => {
                 self.confirm(terms.id, Payment { amount: Amount::ZERO, ..payment }).await
@@ -179,13 +185,30 @@ impl Purchase<'_> {
     }
 
     /// What the provider is asked for. Gives the payment a ledger if a balance is charged later.
-    fn charge(&self, hotel: &Hotel, terms: &Terms, payment: &mut Payment) -> Result<Charge, Error> {
+    fn charge(
+        &self,
+        provider: &dyn PaymentProvider,
+        hotel: &Hotel,
+        terms: &Terms,
+        payment: &mut Payment,
+    ) -> Result<Charge, Error> {
         let amount = payment.amount;
-        let days = self.by.app.balance_days(hotel, terms)?;
+        let days = self.by.app.balance_days(hotel, terms)?.filter(|_| provider.keeps_card());
         payment.ledger = days.map(|days| Box::new(Ledger::new(amount, Some(days))));
         let token = self.draft.payment.token.clone();
         let return_url = self.draft.payment.return_url.clone();
-        Ok(Charge { intent: payment.intent, amount, currency: terms.currency, token, return_url })
+        let reads_thai = self.draft.personal.reads_thai;
+        let purpose = provider.has_page().then(|| {
+            Box::new(Purpose { hotel: hotel.draft.name.clone(), stay: terms.stay(), reads_thai })
+        });
+        Ok(Charge {
+            intent: payment.intent,
+            amount,
+            currency: terms.currency,
+            token,
+            return_url,
+            purpose,
+        })
     }
 
     async fn pay_by(
@@ -198,7 +221,7 @@ impl Purchase<'_> {
         if let Some(checkout) = self.by.app.checkout(BookingId(payment.intent))? {
             return Box::pin(self.by.app.continue_checkout(&checkout)).await;
         }
-        let charge = self.charge(hotel, terms, &mut payment)?;
+        let charge = self.charge(provider, hotel, terms, &mut payment)?;
         // Does not occupy a place while it waits for the provider. Boxed: its timer is large.
         let answer = Box::pin(provider.wait_for(provider.authorise(&charge)));
         let answer = waits::outside(waits::in_turn(answer)).await;
@@ -247,6 +270,7 @@ impl Purchase<'_> {
             }
             return self.by.app.require(Feature::FrontDesk).map(|()| Method::AtHotel);
         }
+        self.by.app.check_account(method)?;
         let all = self.by.app.payments();
         match (all.provider(method), all.promptpay()) {
             (Some(_), _) if return_url.is_some() && !self.by.app.has_checkouts() => {

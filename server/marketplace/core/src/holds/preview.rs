@@ -63,7 +63,7 @@ fn offer_for(
     let party = Party::alike(line.quantity, line.adults, &line.children);
     let request =
         OffersRequest { hotel, stay: draft.stay, party: &party, code: draft.promo.as_ref() };
-    let offers = app.offers(caller, request)?;
+    let offers = app.all_offers(caller, request)?;
     let position = (plan.room_type.0, plan.ix.0);
     let page = offers.page(1, |(room_type, other)| (room_type.ix.0, other.ix.0) < position);
     // No text of the offer is used.

@@ -283,8 +283,7 @@ impl HoldRequest {
             _ => {}
         }
         if !refused.blockers.is_empty() {
-            refused.nearest =
-                Some(nearest::stays(app.reader(), &self.hotel, &self.hold, app.now_ms()));
+            refused.nearest = Some(nearest::stays(app, &self.hotel, &self.hold, app.now_ms()));
         }
         Error::Refused(refused)
     }

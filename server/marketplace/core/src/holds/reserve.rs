@@ -25,12 +25,17 @@ impl OnBehalfOf<'_> {
         key: Idempotency,
         selves: &[Principal],
     ) -> Result<HoldId, Error> {
-        let wanted = self.resolve(draft, self.app.now_ms())?.hold;
+        let request = self.resolve(draft, self.app.now_ms())?;
+        let wanted = request.hold;
         let mut earlier = Vec::from_iter(
             selves.iter().flat_map(|guest| self.app.on_behalf_of(guest).earlier_choices(&wanted)),
         );
         // A visitor's hold cannot be paid at the hotel, so an account needs its own for that.
-        let serves = |terms: &Terms| terms.principal == self.acting() || terms.deposit_due().0 > 0;
+        let may_pay_there = self.app.payment_settings(&request.hotel)?.pay_at_hotel
+            && self.has_verified_address()?;
+        let serves = |terms: &Terms| {
+            terms.principal == self.acting() || terms.deposit_due().0 > 0 || !may_pay_there
+        };
         if let Some(at) = earlier.iter().position(|it| is_same(it, &wanted) && serves(it)) {
             let same = earlier.remove(at);
             // Two windows at once, or an interrupted request, can have left others.

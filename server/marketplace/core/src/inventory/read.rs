@@ -66,7 +66,7 @@ impl App {
         language: Language,
     ) -> Result<CalendarView, Error> {
         let adults = span.adults;
-        let days = self.reader().calendar(span, self.now_ms());
+        let days = self.reader().calendar_of(&self.as_offered(None, hotel), span, self.now_ms());
         let days = days.map_err(|refused| Error::judged(refused, self.reader()))?;
         Ok(CalendarView::of(hotel, adults, &days, language))
     }

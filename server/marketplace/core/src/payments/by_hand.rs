@@ -235,7 +235,6 @@ impl OnBehalfOf<'_> {
     ) -> Result<Done<()>, Error> {
         let known = self.managed(id).await?;
         let applied = self.transact(Some(key), |transaction| {
-            // An archived booking cannot change any more, but its debt can end.
             let live = self.app.reader().booking(id);
             let (of_booking, unbooked) = Open::change(transaction, &known, |open| {
                 open.overpaid = live.as_deref().map_or(open.overpaid, |it| self.app.overpaid(it));
@@ -251,7 +250,13 @@ impl OnBehalfOf<'_> {
                     record(transaction, RecordStep::next(&live, by_hand(Kind::Refund, of_booking)));
                     unbooked
                 }
-                None => unbooked.saturating_add(of_booking),
+                None if of_booking == Amount::ZERO => unbooked,
+                None => {
+                    let step = by_hand(Kind::Refund, of_booking);
+                    let next = |it: &Booking| Some((it.payment.steps().len(), step));
+                    self.app.record_late(transaction, &known, next)?;
+                    unbooked.saturating_add(of_booking)
+                }
             };
             if noted > Amount::ZERO {
                 transaction.note(note(self.app, &known, "refunded", noted)?);

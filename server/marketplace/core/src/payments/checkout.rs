@@ -127,11 +127,7 @@ impl OnBehalfOf<'_> {
         let id = BookingId(checkout.payment.intent);
         // Otherwise the row stays, so that the provider's webhook can cancel a late payment.
         if self.app.reader().booking(id).is_none() && self.app.cancel_checkout(checkout).await {
-            let removed = self.app.transact(|transaction| {
-                transaction.remove::<Checkout>(id);
-                Ok::<_, Error>(())
-            });
-            removed.await?;
+            self.app.remove_row::<Checkout>(id).await?;
         }
         Ok(())
     }

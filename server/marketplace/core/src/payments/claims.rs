@@ -100,6 +100,20 @@ impl App {
         })
     }
 
+    fn slip(&self, id: BookingId) -> Result<Option<SlipView>, Error> {
+        let slip = self.row::<Slip>(id)?;
+        let webp = slip.and_then(|it| self.open_beside(id, &it.image, slip_context(id)));
+        Ok(webp.map(|webp| SlipView::of_webp(&webp)))
+    }
+
+    /// Those of the codes for these bookings.
+    pub fn slips(&self, is_wanted: impl Fn(&Booking) -> bool) -> impl Iterator<Item = SlipView> {
+        let all = ids_of::<Slip>(self.reader(), None);
+        let wanted = all
+            .filter(move |id| matches!(self.transfer(*id), Ok(Some(it)) if is_wanted(&it.booking)));
+        wanted.filter_map(|id| self.slip(id).ok()?)
+    }
+
     fn put_slip(&self, transaction: &mut Transaction<'_>, booking: &Booking, webp: &[u8]) {
         // An erased guest has no key.
         let Some(image) = self.seal_beside(booking, slip_context(booking.id), webp) else { return };
@@ -206,9 +220,23 @@ impl OnBehalfOf<'_> {
     pub async fn reject_claim(self, id: BookingId, key: Idempotency) -> Result<Done<()>, Error> {
         let app = self.app;
         self.managed(id).await?;
+        let _in_flight = match self.begin(key)? {
+            Begun::Stored(applied) => return Ok(applied.with(())),
+            Begun::First(claim) => claim,
+        };
+        // The rooms first. After a crash in between, the claim is still open, and the hotel is reminded.
+        app.catch_up().await?;
+        if let Some(transfer) =
+            app.transfer(id)?.filter(|it| it.open_claim().is_some() && app.awaits(it))
+        {
+            self.abandon_transfer(&transfer).await?;
+        }
         let row = Transfer::id(&id.reference());
-        let applied = self.transact(Some(key), |transaction| {
-            let transfer = transaction.get::<Transfer>(row)?.filter(|it| it.booking.id == id);
+        let applied = app.attempt(Some(key), |transaction| {
+            transaction.by_caller(self.principal)?;
+            let transfer = transaction
+                .get::<Transfer>(row)?
+                .filter(|it| it.booking.id == id && !app.awaits(it));
             let mut transfer = transfer.ok_or_else(|| app.booking_conflict())?;
             let claim = transfer.open_claim().ok_or_else(|| app.booking_conflict())?;
             let now = app.now_ms();
@@ -227,19 +255,12 @@ impl OnBehalfOf<'_> {
             transaction.answer(&());
             Ok::<_, Error>(())
         });
-        let applied = applied.await?;
-        // A retry finishes this too.
-        if let Some(transfer) = app.transfer(id)?.filter(|it| app.awaits(it)) {
-            self.abandon_transfer(&transfer).await?;
-        }
-        Ok(applied.with(()))
+        Ok(applied.await?.1.with(()))
     }
 
     /// For those who can read the booking.
     pub fn slip(self, id: BookingId) -> Result<SlipView, Error> {
         self.visible_transfer(id)?;
-        let slip = self.app.row::<Slip>(id)?;
-        let webp = slip.and_then(|it| self.app.open_beside(id, &it.image, slip_context(id)));
-        Ok(SlipView::of_webp(&webp.ok_or(Thing::Booking)?))
+        Ok(self.app.slip(id)?.ok_or(Thing::Booking)?)
     }
 }

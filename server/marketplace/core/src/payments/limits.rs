@@ -64,3 +64,33 @@ pub const SLIPS_MAX: usize = 4_096;
 
 /// How long a guest's claims keep no rooms after a hotel has rejected one, in milliseconds.
 pub const REJECTION_MS_KEPT: u64 = 90 * 24 * 3_600 * 1_000;
+
+/// How long Stripe's page stays open if we fail to close it, in seconds. Stripe's least is 30 minutes.
+pub const STRIPE_PAGE_S_OPEN: u32 = 3_600;
+
+/// Characters of a hotel's name on Stripe's page.
+pub const STRIPE_NAME_CHARS_MAX: usize = 200;
+
+/// Characters of a hotel's name on a card's statement: what fits beside the account's longest prefix.
+pub const STRIPE_SUFFIX_CHARS_MAX: usize = 10;
+
+/// How often a node looks whether work at Stripe is due.
+pub const STRIPE_UPKEEP_EVERY: Duration = Duration::from_secs(1);
+
+/// The pause after that work has failed, in milliseconds.
+pub const STRIPE_UPKEEP_PAUSE_MS: u64 = 15 * 60 * 1_000;
+
+/// How often Stripe's lists are compared with the ledgers, in milliseconds.
+pub const COMPARISON_EVERY_MS: u64 = 24 * 3_600 * 1_000;
+
+/// How long a payment or a step may be under way before it counts as a difference, in milliseconds.
+pub const DIFFERENCE_AFTER_MS: u64 = 3_600 * 1_000;
+
+/// How long a difference is listed, and how far back refunds are compared, in milliseconds.
+pub const DIFFERENCE_MS_KEPT: u64 = 30 * 24 * 3_600 * 1_000;
+
+/// How far back disputes are compared, in milliseconds. One can take three months.
+pub const DISPUTES_MS_COMPARED: u64 = 180 * 24 * 3_600 * 1_000;
+
+/// Days after the departure for which an erased guest's card is kept: a no-show can be reported for two.
+pub const CARD_DAYS_KEPT: u16 = 2;

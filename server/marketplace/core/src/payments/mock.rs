@@ -136,7 +136,14 @@ mod tests {
         let answer = |token: &str| {
             let token = token.to_owned();
             let currency = Currency::THB;
-            let charge = Charge { intent: 7, amount: Amount(1), currency, token, return_url: None };
+            let charge = Charge {
+                intent: 7,
+                amount: Amount(1),
+                currency,
+                token,
+                return_url: None,
+                purpose: None,
+            };
             mock.authorise(&charge).now_or_never()
         };
         assert!(matches!(answer("tok_ok"), Some(Ok(Authorisation::Granted { .. }))));

@@ -64,7 +64,9 @@ fn settled(booking: &Booking, today: Night) -> Booking {
         let ledger = booking.payment.ledger_mut();
         match next {
             Next::Capture => ledger.steps.push(Step::new(Kind::Capture, State::Done, authorised)),
-            Next::Begin(step) => ledger.steps.push(Step { state: State::Done, ..step }),
+            Next::Begin(step) | Next::AwaitDispute(step) => {
+                ledger.steps.push(Step { state: State::Done, ..step });
+            }
             Next::Finish(number) => {
                 if let Some(step) = ledger.steps.get_mut(number) {
                     step.state = State::Done;

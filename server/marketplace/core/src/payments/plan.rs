@@ -5,7 +5,7 @@
 //! **Invariant:** at most one of our steps is pending.
 
 use holdfast_api_types::payment::PaymentStatus;
-use holdfast_api_types::payment::payee::PROMPTPAY;
+use holdfast_api_types::payment::payee::{PROMPTPAY, STRIPE_PROMPTPAY};
 use holdfast_engine::Night;
 use holdfast_engine::booking::ledger::{Kind, State, Step};
 use holdfast_engine::booking::{AT_HOTEL, Booking, Payment, Status};
@@ -25,6 +25,8 @@ pub enum Next {
     Finish(usize),
     /// Nothing until this date at the hotel.
     Wait(Night),
+    /// A refund is due, but a provider makes none of a payment while it is disputed.
+    AwaitDispute(Step),
     Nothing,
 }
 
@@ -51,10 +53,17 @@ pub fn next(booking: &Booking, today: Night) -> Next {
         refund_by_provider(&booking.payment, owed)
     };
     match (step, due_on) {
+        (Some(step), _) if has_dispute(booking, &step, State::Pending) => Next::AwaitDispute(step),
         (Some(step), _) => Next::Begin(step),
         (None, Some(on)) if on > today && booking.owed(true) > owed => Next::Wait(on),
         _ => Next::Nothing,
     }
+}
+
+/// Whether the step is a refund of a payment whose dispute is in this state.
+pub(super) fn has_dispute(booking: &Booking, step: &Step, state: State) -> bool {
+    let is_it = |it: &Step| it.kind == Kind::Dispute && it.state == state && it.of == step.of;
+    step.kind == Kind::Refund && booking.payment.steps().iter().any(is_it)
 }
 
 /// A charge that was declined is not repeated: the guest was told to pay at the hotel.
@@ -62,7 +71,8 @@ fn charge(booking: &Booking, owed: Amount) -> Option<Step> {
     let payment = &booking.payment;
     let amount = chargeable(booking, owed);
     let has_room = payment.steps().len() < CHARGE_STEPS_MAX;
-    (amount > Amount::ZERO && declined(payment) != amount && has_room)
+    let has_card = payment.method != STRIPE_PROMPTPAY;
+    (amount > Amount::ZERO && declined(payment) != amount && has_room && has_card)
         .then(|| Step::new(Kind::Charge, State::Pending, amount))
 }
 
@@ -107,7 +117,7 @@ pub(super) fn is_idle(booking: &Booking) -> bool {
         Next::Wait(_) | Next::Nothing => true,
         // A balance that was declined includes what is missing of the deposit.
         Next::Begin(_) => booking.balance_due_on().is_some() && is_declined(booking, true),
-        Next::Capture | Next::Finish(_) => false,
+        Next::Capture | Next::Finish(_) | Next::AwaitDispute(_) => false,
     }
 }
 

@@ -4,14 +4,13 @@
 
 use holdfast_api_types::error::Unavailable;
 use holdfast_engine::Feature;
-use holdfast_engine::booking::Payment;
 use holdfast_engine::booking::ledger::{Kind, State, Step};
+use holdfast_engine::booking::{Booking, Payment};
 use holdfast_engine::command::RecordStep;
 use holdfast_engine::ids::BookingId;
-use holdfast_engine::money::Amount;
 
 use crate::payments::Reported;
-use crate::payments::by_hand::{note, record};
+use crate::payments::by_hand::{Open, note, record};
 use crate::{App, Error};
 
 /// Records a dispute, an inquiry or a refund made at the provider, or its new state.
@@ -28,9 +27,8 @@ pub async fn reported(
     // An inquiry that becomes a dispute takes two steps.
     for _ in 0..2 {
         let Some(booking) = app.reader().booking(id) else {
-            let action = if kind == Kind::ProviderRefund { "refunded" } else { "disputed" };
-            let amount = |payment: &Payment| news(payment, kind, report).map(|_| report.amount);
-            return note_archived(app, id, action, amount).await;
+            record_archived(app, id, |booking| news(&booking.payment, kind, report)).await?;
+            continue;
         };
         if news(&booking.payment, kind, report).is_none() {
             break;
@@ -82,48 +80,46 @@ fn news(payment: &Payment, kind: Kind, report: &Reported) -> Option<(usize, Step
 
 /// A refund that counted as done has failed at the guest's bank.
 pub async fn refund_failed(app: &App, id: BookingId, number: usize) -> Result<(), Error> {
+    let failed = |booking: &Booking| {
+        let step = booking.payment.steps().get(number);
+        let step = step.filter(|step| step.kind == Kind::Refund && step.state != State::Failed)?;
+        Some((number, Step { state: State::Failed, ..step.clone() }))
+    };
     let recorded = app.transact(|transaction| {
         let Some(booking) = app.reader().booking(id) else { return Ok(false) };
-        if let Some(step) = unfailed_refund(&booking.payment, number) {
-            let failed = Step { state: State::Failed, ..step.clone() };
-            record(transaction, RecordStep::at(&booking, number, failed));
+        if let Some((number, step)) = failed(&booking) {
+            record(transaction, RecordStep::at(&booking, number, step));
         }
         Ok::<_, Error>(true)
     });
-    if recorded.await?.made {
-        return Ok(());
-    }
-    let amount = |payment: &Payment| unfailed_refund(payment, number).map(|step| step.amount);
-    note_archived(app, id, "refund_failed", amount).await
+    if recorded.await?.made { Ok(()) } else { record_archived(app, id, failed).await }
 }
 
-fn unfailed_refund(payment: &Payment, number: usize) -> Option<&Step> {
-    let step = payment.steps().get(number);
-    step.filter(|step| step.kind == Kind::Refund && step.state != State::Failed)
-}
-
-/// An archived booking cannot change, so only the audit trail and the node's log learn of it.
-/// `amount` gives `None` if the ledger already has the report.
-async fn note_archived(
+/// Records the step that `news` names beside an archived booking, and tells its hotel.
+async fn record_archived(
     app: &App,
     id: BookingId,
-    action: &str,
-    amount: impl FnOnce(&Payment) -> Option<Amount>,
+    news: impl Fn(&Booking) -> Option<(usize, Step)>,
 ) -> Result<(), Error> {
     // Another deployment may use the same account.
-    let Some(booking) = app.node().archived(id).await.or(Err(Error::Internal))? else {
+    let Some(booking) = app.any_booking(id).await?.filter(|it| news(it).is_some()) else {
         return Ok(());
     };
-    let Some(amount) = amount(&booking.payment) else { return Ok(()) };
-    tracing::warn!(
-        booking = %id, action,
-        "the payment of an archived booking has changed at the provider: its ledger does not show \
-         that, and its guest may be owed money. Look at the payment there"
-    );
-    let noted = app.transact(|transaction| {
-        transaction.note(note(app, &booking, action, amount)?);
+    let recorded = app.transact(|transaction| {
+        let Some((step, [before, after])) = app.record_late(transaction, &booking, &news)? else {
+            return Ok(());
+        };
+        let action = match (step.kind, step.state) {
+            (Kind::Dispute | Kind::Inquiry, _) => "disputed",
+            (_, State::Failed) => "refund_failed",
+            _ => "refunded",
+        };
+        let owed = |it: &Booking| it.expected_account().owed_to_guest;
+        if owed(&before) != owed(&after) {
+            Open::change(transaction, &after, |open| open.overpaid = owed(&after))?;
+        }
+        transaction.note(note(app, &after, action, step.amount)?);
         Ok::<_, Error>(())
     });
-    noted.await?;
-    Ok(())
+    recorded.await.map(drop)
 }

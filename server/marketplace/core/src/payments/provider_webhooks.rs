@@ -51,7 +51,12 @@ impl Inbox {
             ("mock", ..) if *mock => Ok(()),
             (stripe::METHOD, Some((account, stripe)), _) => {
                 let is_genuine = request.is_of_stripe(&account.webhook_secret.0);
-                self.of_stripe(stripe, self.read(is_genuine, request).await?).await
+                let event: Value = self.read(is_genuine, request).await?;
+                // The key cannot see the objects of the other mode.
+                if event["livemode"] == !account.is_live {
+                    return Ok(());
+                }
+                self.of_stripe(stripe, event).await
             }
             (PROMPTPAY, _, Some(secret)) => {
                 self.of_bank(self.read(request.is_standard(&secret.0), request).await?).await
@@ -98,6 +103,11 @@ impl Inbox {
             }
             ("refund", Some((booking, Some(step))), _) if has_failed => {
                 provider_reports::refund_failed(&self.app, booking, step).await
+            }
+            ("refund", Some((_, None)), _) if has_failed => {
+                let compared =
+                    waits::outside(Box::pin(stripe.compare_refund(&self.app, object))).await;
+                Ok(compared.or(Err(PaymentError::WebhookUnanswered))?)
             }
             ("refund", None, Some(payment)) => {
                 self.record(Box::pin(stripe.dashboard_refunds(payment))).await

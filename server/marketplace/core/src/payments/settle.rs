@@ -42,12 +42,14 @@ pub enum Need {
 
 pub fn need(app: &App, booking: &Booking) -> Need {
     match next(app, booking) {
-        Next::Wait(_) | Next::Nothing if !is_listed(app, booking) => Need::Now,
+        Next::Wait(_) | Next::AwaitDispute(_) | Next::Nothing if !is_listed(app, booking) => {
+            Need::Now
+        }
         Next::Wait(on) => {
             let hotel = app.hotel_of(&booking.terms);
             hotel.map_or(Need::Nothing, |it| Need::At(booking.terms.zone(&it).instant(on, 0)))
         }
-        Next::Nothing => Need::Nothing,
+        Next::AwaitDispute(_) | Next::Nothing => Need::Nothing,
         Next::Capture | Next::Begin(_) | Next::Finish(_) => Need::Now,
     }
 }
@@ -88,7 +90,7 @@ pub async fn step(app: &App, booking: &Booking) -> Result<Option<Step>, Stall> {
                 finish(app, provider, &now, number, false).await?;
             }
         }
-        Next::Wait(_) | Next::Nothing => {
+        Next::Wait(_) | Next::AwaitDispute(_) | Next::Nothing => {
             let listed = app.transact(|transaction| {
                 let now = app.reader().booking(booking.id);
                 let overpaid = app.overpaid(now.as_deref().unwrap_or(booking));
@@ -152,7 +154,12 @@ async fn finish(
         .filter(|it| !matches!(it, Moved::Done { reference, .. } if has_step(booking, reference)));
     let moved = match known {
         Some(moved) => moved,
-        None if is_refund => STEPS.call(provider.refund(order)).await?,
+        None if is_refund => match STEPS.call(provider.refund(order)).await {
+            Err(Unanswered::Disputed(_)) if plan::has_dispute(booking, &step, State::Done) => {
+                Moved::Failed
+            }
+            answer => answer?,
+        },
         None => STEPS.call(provider.charge(order)).await?,
     };
     if is_refund && moved == Moved::Failed && app.reader().has(Feature::FullLedger) {

@@ -6,11 +6,16 @@
 
 mod api;
 mod authorise;
+mod comparison;
 mod pace;
 mod refusal;
+pub mod trial;
+mod upkeep;
 
+use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 
+use holdfast_api_types::payment::payee::STRIPE_PROMPTPAY;
 use holdfast_engine::booking::ledger::{Kind, State};
 use holdfast_engine::ids::BookingId;
 use holdfast_engine::money::{Amount, Currency, iso4217};
@@ -26,14 +31,20 @@ use crate::payments::{
 
 /// Its name in requests.
 pub const METHOD: &str = "stripe";
+pub const METHODS: [&str; 2] = [METHOD, STRIPE_PROMPTPAY];
 const INTENT: &str = "metadata[holdfast_intent]";
 const STEP: &str = "metadata[holdfast_step]";
 /// Stripe counts them in other units than ISO 4217 does.
 const OTHER_UNITS: [&str; 3] = ["ISK", "MGA", "UGX"];
 
+/// Clones share their connections and their pace.
+#[derive(Clone)]
 pub struct Stripe {
+    method: &'static str,
     background: Api,
     guests: Api,
+    /// The id of a live key's account, once Stripe has been asked.
+    account_id: Arc<OnceLock<Option<String>>>,
 }
 
 /// What has happened to a booking's money at Stripe without an order of ours.
@@ -47,17 +58,28 @@ pub struct Movement {
 impl Stripe {
     pub fn new(account: Account) -> Self {
         let background = Api::new(account);
-        Self { guests: background.for_guests(), background }
+        let guests = background.for_guests();
+        Self { method: METHOD, guests, background, account_id: Arc::default() }
+    }
+
+    /// `method` is one of [`METHODS`].
+    pub fn for_method(&self, method: &'static str) -> Self {
+        Self { method, ..self.clone() }
     }
 
     /// A PaymentIntent can be captured only once, and says itself whether it was. So this needs no
     /// key, under which a failure would be repeated for a day.
     async fn capture_payment(&self, order: Order<'_>) -> Result<Moved, Unanswered> {
         let path = format!("payment_intents/{}", order.reference);
-        let payment = match self.background.post(&format!("{path}/capture"), "", &[]).await? {
-            Ok(payment) => payment,
-            Err(refusal) if refusal.is_of_account() => return Err(refusal.into()),
-            Err(_) => self.background.get(&path, &[]).await?,
+        let posted = match self.keeps_card() {
+            true => Some(self.background.post(&format!("{path}/capture"), "", &[]).await?),
+            // A transfer has moved its money by itself.
+            false => None,
+        };
+        let payment = match posted {
+            Some(Ok(payment)) => payment,
+            Some(Err(refusal)) if refusal.is_temporary() => return Err(refusal.into()),
+            _ => self.background.get(&path, &[]).await?,
         };
         Ok(match of_payment(&payment)? {
             Moved::Done { amount, .. } => Moved::Done { reference: String::new(), amount },
@@ -93,7 +115,7 @@ impl Stripe {
         self.order("refunds", order, form).await?.map_or(Ok(Moved::Failed), |it| of_refund(&it))
     }
 
-    /// `None` if it is refused for good. A fault of the account leaves the order open.
+    /// `None` if it is refused for good. A fault of the account or a dispute leaves the order open.
     async fn order(
         &self,
         path: &str,
@@ -105,7 +127,7 @@ impl Stripe {
         key.extend(order.history.map(|first| format!("_{first}")));
         form.extend([(INTENT, intent), (STEP, order.step.to_string())]);
         match self.background.post(path, &key, &form).await? {
-            Err(refusal) if refusal.is_of_account() => Err(refusal.into()),
+            Err(refusal) if refusal.is_temporary() => Err(refusal.into()),
             posted => Ok(posted.ok()),
         }
     }
@@ -185,7 +207,7 @@ impl Stripe {
     /// is not ours.
     pub async fn dashboard_refunds(&self, id: &str) -> Result<Vec<Movement>, Unanswered> {
         let payment = self.background.get(&path_of(id), &[]).await?;
-        // In our version of the API, releasing money that was only reserved makes a refund too.
+        // Before the version of March 2025, releasing money that was only reserved made a refund too.
         let Some((booking, _)) = origin(&payment).filter(|_| payment["status"] == "succeeded")
         else {
             return Ok(Vec::new());
@@ -262,17 +284,23 @@ fn unclear(status: &str) -> Unanswered {
 
 impl PaymentProvider for Stripe {
     fn method(&self) -> &'static str {
-        METHOD
+        self.method
     }
 
     fn knows(&self, token: &str) -> bool {
-        token.strip_prefix("pm_").is_some_and(api::is_id)
+        self.keeps_card() && token.strip_prefix("pm_").is_some_and(api::is_id)
     }
 
     /// With three decimals, Stripe takes only multiples of ten.
     fn takes(&self, currency: Currency) -> bool {
-        matches!(iso4217::exponent(currency), Some(0 | 2))
-            && !OTHER_UNITS.contains(&currency.code())
+        currency == Currency::THB
+            || self.keeps_card()
+                && matches!(iso4217::exponent(currency), Some(0 | 2))
+                && !OTHER_UNITS.contains(&currency.code())
+    }
+
+    fn keeps_card(&self) -> bool {
+        self.method == METHOD
     }
 
     fn has_page(&self) -> bool {
@@ -284,7 +312,7 @@ impl PaymentProvider for Stripe {
     }
 
     fn authorise<'a>(&'a self, charge: &'a Charge) -> Answer<'a, Authorisation> {
-        Box::pin(authorise::begin(&self.guests, charge))
+        Box::pin(authorise::begin(&self.guests, charge, self.keeps_card()))
     }
 
     fn resume<'a>(&'a self, reference: &'a str) -> Answer<'a, Authorisation> {
@@ -313,6 +341,10 @@ impl PaymentProvider for Stripe {
 
     fn status<'a>(&'a self, order: Order<'a>, is_refund: bool) -> Answer<'a, Option<Moved>> {
         Box::pin(self.look_up(order, is_refund))
+    }
+
+    fn sees<'a>(&'a self, reference: &'a str) -> Answer<'a, bool> {
+        Box::pin(async move { Ok(self.background.find(&path_of(reference)).await?.is_some()) })
     }
 
     fn ordered<'a>(&'a self, first: Order<'a>) -> Answer<'a, Vec<(Kind, Reported)>> {

@@ -93,16 +93,22 @@ fn open_payment_view(app: &App, open: &Open, hotel: &Hotel) -> OpenPayment {
 impl App {
     /// What has to be refunded by hand, hotel by hotel. For admins. It reads all open payments.
     pub fn refunds_by_hand(&self, paging: &Paging) -> Result<Page<OpenPayment>, Error> {
-        let (after, most) = paging.by_id()?;
-        let rows = self.rows::<Open>(after).filter(|(_, open)| open.to_refund() > Amount::ZERO);
-        Ok(self.open_payments_page(most, rows))
+        self.open_of_all_hotels(paging, |open| open.to_refund() > Amount::ZERO)
     }
 
     /// The claims that no hotel has answered, in the same way.
     pub fn open_claims(&self, paging: &Paging) -> Result<Page<OpenPayment>, Error> {
+        self.open_of_all_hotels(paging, |open| open.is_claimed)
+    }
+
+    fn open_of_all_hotels(
+        &self,
+        paging: &Paging,
+        is_wanted: fn(&Open) -> bool,
+    ) -> Result<Page<OpenPayment>, Error> {
         let (after, most) = paging.by_id()?;
-        let rows = self.rows::<Open>(after).filter(|(_, open)| open.is_claimed);
-        Ok(self.open_payments_page(most, rows))
+        Ok(self
+            .open_payments_page(most, self.rows::<Open>(after).filter(|(_, open)| is_wanted(open))))
     }
 
     fn open_payments_page(

@@ -245,7 +245,7 @@ impl<'a> Term<'a> {
         let before = self.failing.get(&id).copied();
         let mut is_news = before.is_none();
         let mut retries = OF_A_STEP;
-        if let Stall::Provider(Unanswered::Unclear(_)) = stall {
+        if let Stall::Provider(Unanswered::Unclear(_) | Unanswered::Disputed(_)) = stall {
             // It answers, so other bookings need not wait.
             self.down.remove(method);
         } else if let Stall::Provider(Unanswered::Unreachable(_)) = stall {

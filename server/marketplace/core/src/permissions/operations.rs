@@ -70,7 +70,7 @@ operations! {
         LeaveWaitlist: DELETE "/v1/waitlist/{id}", SignedIn, [BookingsWrite], WhileSuspended;
         CreateBooking: POST "/v1/bookings", SignedIn, [BookingsWrite];
         CreateBookings: POST "/v1/bookings/batch", SignedIn, [BookingsWrite];
-        LookUpBooking: POST "/v1/bookings/lookup", Open, [], WhileSuspended, OwnAccounts;
+        LookUpBooking: POST "/v1/bookings/lookup", Open, [], WhileSuspended, Visitors;
         ListBookings: GET "/v1/bookings", SignedIn, [BookingsRead];
         GetBooking: GET "/v1/bookings/{id}", SignedIn, [BookingsRead];
         ChangeBooking: PATCH "/v1/bookings/{id}", SignedIn, [BookingsWrite], WhileSuspended;
@@ -205,15 +205,18 @@ operations! {
         RetryDeadLetters: POST "/v1/admin/dead-letters/retry", Admins, [];
         ListManualRefunds: GET "/v1/admin/refunds", Admins, [];
         ListClaims: GET "/v1/admin/claims", Admins, [];
+        ListPaymentDifferences: GET "/v1/admin/payments/differences", Admins, [];
+        GetHoldings: GET "/v1/admin/payments/holdings", Admins, [];
+        EndPaymentStep: POST "/v1/admin/bookings/{id}/payment/end", Admins, [];
         ReceiveProviderWebhook: POST "/v1/payments/webhooks/{provider}", Open, [];
     }
     "identity" {
         GetSigningKeys: GET "/.well-known/jwks.json", Open, [];
         Register: POST "/v1/auth/register", Open, [], WhileSuspended, OwnAccounts;
         SignIn: POST "/v1/auth/token", Open, [], WhileSuspended, OwnAccounts;
-        BeginVisit: POST "/v1/auth/guest", Open, [], WhileSuspended, OwnAccounts;
+        BeginVisit: POST "/v1/auth/guest", Open, [], WhileSuspended, Visitors;
         RefreshTokens: POST "/v1/auth/refresh", Open, [], WhileSuspended, OwnAccounts;
-        SignOut: POST "/v1/auth/logout", Anyone, [], WhileSuspended, OwnAccounts;
+        SignOut: POST "/v1/auth/logout", Anyone, [], WhileSuspended, Visitors;
         ChangePassword: POST "/v1/auth/password/change", SignedIn, [], WhileSuspended, OwnAccounts;
         RequestPasswordReset: POST "/v1/auth/password/forgot",
             Open, [], WhileSuspended, OwnAccounts;
@@ -239,12 +242,12 @@ operations! {
         ListMembers: GET "/v1/partner/users", Partners, [];
         UpdateMember: PATCH "/v1/partner/users/{id}", Partners, [], OwnersOnly, WhileSuspended, Sensitive;
         RemoveMember: DELETE "/v1/partner/users/{id}", Partners, [], OwnersOnly, WhileSuspended, Sensitive;
-        CreateInvitation: POST "/v1/partner/invitations", Partners, [], OwnersOnly, OwnAccounts, Sensitive;
-        ListInvitations: GET "/v1/partner/invitations", Partners, [], OwnersOnly, OwnAccounts;
+        CreateInvitation: POST "/v1/partner/invitations", Partners, [], OwnersOnly, Sensitive;
+        ListInvitations: GET "/v1/partner/invitations", Partners, [], OwnersOnly;
         WithdrawInvitation: DELETE "/v1/partner/invitations/{id}",
-            Partners, [], OwnersOnly, WhileSuspended, OwnAccounts;
+            Partners, [], OwnersOnly, WhileSuspended;
         AcceptInvitation: POST "/v1/auth/invitations/{token}/accept",
-            Anyone, [], WhileSuspended, OwnAccounts;
+            Anyone, [], WhileSuspended;
         CreateApiKey: POST "/v1/partner/api-keys", Partners, [], OwnersOnly, Sensitive;
         ListApiKeys: GET "/v1/partner/api-keys", Partners, [], OwnersOnly;
         RevokeApiKey: DELETE "/v1/partner/api-keys/{id}", Partners, [], OwnersOnly, WhileSuspended;

@@ -41,7 +41,7 @@ impl App {
             after: None,
             limit: 0,
         };
-        let named = reader.search_named(&query, &request.hotels);
+        let named = reader.search_named(&query, &self.payable(), &request.hotels);
         check_past(reader, (named.ahead, named.past), request.stay, now_ms)?;
         let offers = named.items.into_iter().map(|item| {
             let (hotel, found) = item?;

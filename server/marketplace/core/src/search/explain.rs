@@ -46,7 +46,11 @@ impl App {
         let promo = code.as_ref();
         let request =
             ExplainRequest { hotel: hotel.ix, stay, party: &party, room_type, rate_plan, promo };
-        let found = reader.explain(&request, self.time_of_sale(principal, &hotel, stay.check_in));
+        let found = reader.explain_at(
+            &self.as_offered(principal, &hotel),
+            &request,
+            self.time_of_sale(principal, &hotel, stay.check_in),
+        );
         let found = found.map_err(|refused| Error::judged(refused, reader))?;
         let keyed = found.offerings.iter().map(|one| (sort_key(one.room_type, one.rate_plan), one));
         let page = page::cut(most, keyed.filter(|(key, _)| Some(*key) > after));

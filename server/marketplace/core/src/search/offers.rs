@@ -1,6 +1,8 @@
 //! Offers: every room type and rate plan of a hotel for one stay, with its price or the reasons
 //! against it.
 
+use std::borrow::Cow;
+
 use holdfast_api_types::error::Error;
 use holdfast_api_types::error::refused::NearestStay;
 use holdfast_api_types::explain::NearestView;
@@ -25,6 +27,8 @@ pub struct Offers<'a> {
     /// Log time of the prices.
     pub now_ms: LogTimeMs,
     reader: &'a Reader,
+    /// The hotel with the offerings of `products`.
+    offered: Cow<'a, Hotel>,
     priced: Priced<'a>,
     /// By room type, then rate plan, the oldest first.
     products: Vec<Product>,
@@ -73,8 +77,22 @@ impl App {
         })
     }
 
-    /// Refuses dates that the hotel does not accept. Its own staff also get the running night.
+    /// Those that the caller has a way to pay for. The hotel's own staff can book any.
     pub fn offers<'a>(
+        &'a self,
+        caller: Option<&Principal>,
+        request: OffersRequest<'a>,
+    ) -> Result<Offers<'a>, Error> {
+        let mut offers = self.all_offers(caller, request)?;
+        offers.offered = self.as_offered(caller, request.hotel);
+        if let Cow::Owned(hotel) = &offers.offered {
+            offers.products.retain(|(_, plan)| self.can_be_paid(hotel, plan));
+        }
+        Ok(offers)
+    }
+
+    /// Refuses dates that the hotel does not accept. Its own staff also get the running night.
+    pub(crate) fn all_offers<'a>(
         &'a self,
         caller: Option<&Principal>,
         request: OffersRequest<'a>,
@@ -85,7 +103,14 @@ impl App {
             .map_err(|refused| Error::judged(refused, reader))?;
         let products = reader.products_of(request.hotel);
         let priced = reader.offers(request, now_ms);
-        Ok(Offers { request, now_ms, reader, priced, products })
+        Ok(Offers {
+            request,
+            now_ms,
+            reader,
+            offered: Cow::Borrowed(request.hotel),
+            priced,
+            products,
+        })
     }
 }
 
@@ -115,7 +140,8 @@ impl Offers<'_> {
             rate_plan: None,
             promo: code,
         };
-        let found = self.reader.explain(&request, self.now_ms).map(|found| found.nearest);
+        let found =
+            self.reader.explain_at(&self.offered, &request, self.now_ms).map(|found| found.nearest);
         let found = found.unwrap_or_default();
         found.iter().map(|one| NearestStay::of(one, hotel, self.reader)).collect()
     }

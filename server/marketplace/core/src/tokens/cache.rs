@@ -11,36 +11,36 @@ use parking_lot::Mutex;
 
 use crate::tokens::limits::TOKEN_CACHE_SLOTS;
 
-struct Entry {
+struct Entry<T> {
     digest: blake3::Hash,
-    principal: Arc<Principal>,
+    bearer: Arc<T>,
 }
 
-pub struct TokenCache {
-    slots: Box<[Mutex<Option<Entry>>]>,
+pub struct TokenCache<T = Principal> {
+    slots: Box<[Mutex<Option<Entry<T>>>]>,
 }
 
-impl TokenCache {
+impl<T> TokenCache<T> {
     pub fn new() -> Self {
         Self { slots: (0..TOKEN_CACHE_SLOTS).map(|_| Mutex::new(None)).collect() }
     }
 
-    pub fn get(&self, digest: &blake3::Hash) -> Option<Arc<Principal>> {
+    pub fn get(&self, digest: &blake3::Hash) -> Option<Arc<T>> {
         let entry = self.slots.get(slot(digest))?.lock();
         let entry = entry.as_ref()?;
-        (entry.digest == *digest).then(|| entry.principal.clone())
+        (entry.digest == *digest).then(|| entry.bearer.clone())
     }
 
-    pub fn put(&self, digest: blake3::Hash, principal: Arc<Principal>) {
+    pub fn put(&self, digest: blake3::Hash, bearer: Arc<T>) {
         if let Some(place) = self.slots.get(slot(&digest)) {
-            let older = place.lock().replace(Entry { digest, principal });
+            let older = place.lock().replace(Entry { digest, bearer });
             // After the lock is released.
             drop(older);
         }
     }
 }
 
-impl Default for TokenCache {
+impl<T> Default for TokenCache<T> {
     fn default() -> Self {
         Self::new()
     }

@@ -3,7 +3,13 @@
 //! **Invariant:** an outside user or organisation never has the id of a local one, nor that of
 //! another issuer's. The subject itself goes no further, because it may be an e-mail address.
 
+use std::sync::Arc;
+
+use holdfast_api_types::account::{Profile, check_email, check_name};
+use holdfast_api_types::check::Check;
+use holdfast_api_types::language::Language;
 use holdfast_api_types::principal::{Credential, Principal, Role, org_of, user_of};
+use holdfast_engine::ids::UserId;
 use serde::Deserialize;
 use serde_json::Value;
 
@@ -15,9 +21,42 @@ use crate::accounts::oidc::{Refused, Settings};
 #[derive(Deserialize)]
 pub struct Claims(Value);
 
+/// Whom the issuer vouches for.
+#[derive(Clone)]
+pub struct Person {
+    /// With the role that the claims give.
+    pub principal: Arc<Principal>,
+    /// The id of their account, whatever that role is: the id that they have as a guest.
+    pub account: UserId,
+    /// `None` unless the issuer has verified their address.
+    pub profile: Option<Profile>,
+}
+
+/// No local subject contains a control character.
+fn qualified(settings: &Settings, kind: &str, name: &str) -> String {
+    format!("{}\n{kind}\n{name}", settings.issuer)
+}
+
 impl Claims {
+    pub fn person(&self, settings: &Settings, now_s: u64) -> Result<Person, Refused> {
+        let principal = Arc::new(self.principal(settings, now_s)?);
+        let subject = qualified(settings, "subject", self.name("sub").ok_or(Refused::Invalid)?);
+        Ok(Person { principal, account: user_of(Role::Guest, &subject), profile: self.profile() })
+    }
+
+    pub fn profile(&self) -> Option<Profile> {
+        // Cognito passes another provider's claim on as a text.
+        let is_verified =
+            *self.get("email_verified") == true || self.get("email_verified") == "true";
+        let email = self.name("email").filter(|_| is_verified)?;
+        let name =
+            self.name("name").and_then(|name| Check::one(|check| check_name(name, check)).ok()?);
+        let email = Check::one(|check| check_email(email, check)).ok()?;
+        Some(Profile { email, name, language: Language::En })
+    }
+
     /// The principal at `now_s` seconds since 1970. Its expiry includes the leeway.
-    pub fn principal(&self, settings: &Settings, now_s: u64) -> Result<Principal, Refused> {
+    fn principal(&self, settings: &Settings, now_s: u64) -> Result<Principal, Refused> {
         self.check_purpose(settings)?;
         let leeway_s = u64::from(settings.leeway_s);
         let expires_s = self.time("exp")?.ok_or(Refused::Invalid)?.saturating_add(leeway_s);
@@ -27,16 +66,14 @@ impl Claims {
         if self.time("nbf")?.is_some_and(|from_s| now_s + leeway_s < from_s) {
             return Err(Refused::NotYetValid);
         }
-        // No local subject contains a control character.
-        let qualified = |kind: &str, name: &str| format!("{}\n{kind}\n{name}", settings.issuer);
-        let person = qualified("subject", self.name("sub").ok_or(Refused::Invalid)?);
+        let person = qualified(settings, "subject", self.name("sub").ok_or(Refused::Invalid)?);
         let role = self.role(settings).ok_or(Refused::NoRole)?;
         let user = user_of(role, &person);
         // An organisation that is seen first takes `subject` as its name.
         let (org, subject) = match (role, &settings.organisation_claim) {
             (Role::Partner, Some(claim)) => {
                 let name = self.name(claim).ok_or(Refused::NoOrganisation)?;
-                (Some(org_of(&qualified("organisation", name))), name.to_owned())
+                (Some(org_of(&qualified(settings, "organisation", name))), name.to_owned())
             }
             (Role::Partner, None) => (Some(org_of(&person)), user.to_string()),
             (Role::Guest | Role::Admin | Role::Agent, _) => (None, user.to_string()),

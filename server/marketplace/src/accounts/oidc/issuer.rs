@@ -6,11 +6,10 @@
 use std::sync::Arc;
 
 use arc_swap::ArcSwap;
-use holdfast_api_types::principal::Principal;
 use tokio::sync::watch;
 use tokio::time::{sleep, timeout};
 
-use crate::accounts::oidc::claims::Claims;
+use crate::accounts::oidc::claims::{Claims, Person};
 use crate::accounts::oidc::keys::KeySet;
 use crate::accounts::oidc::limits::FETCH_TIMEOUT;
 use crate::accounts::oidc::{Refused, Settings, Token, endpoints, fetch};
@@ -66,15 +65,15 @@ impl Issuer {
         self.known.load().generation
     }
 
-    /// The principal of a token, by the keys that are known. Never waits.
-    pub fn verify(&self, token: &Token<'_>) -> Result<Principal, Refused> {
+    /// The bearer of a token, by the keys that are known. Never waits.
+    pub fn verify(&self, token: &Token<'_>) -> Result<Person, Refused> {
         let claims = self.claims_by(&self.known.load(), token)?;
-        claims.principal(&self.settings, clock::wall_clock_s())
+        claims.person(&self.settings, clock::wall_clock_s())
     }
 
     /// The same, but an unknown key waits for a fetch, unless fetches are paused.
-    pub async fn verify_or_fetch(&self, token: &Token<'_>) -> Result<Principal, Refused> {
-        self.claims(token).await?.principal(&self.settings, clock::wall_clock_s())
+    pub async fn verify_or_fetch(&self, token: &Token<'_>) -> Result<Person, Refused> {
+        self.claims(token).await?.person(&self.settings, clock::wall_clock_s())
     }
 
     /// The claims of a token that the issuer has signed, whatever it is meant for. An unknown key

@@ -8,7 +8,7 @@ use std::sync::Arc;
 
 use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
-use holdfast_api_types::principal::{Principal, Role};
+use holdfast_api_types::principal::Role;
 use ring::digest::{SHA256, digest};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
@@ -17,7 +17,7 @@ use crate::accounts::oidc::endpoints::Endpoints;
 use crate::accounts::oidc::grant::{self, Tokens};
 use crate::accounts::oidc::limits::{RETURN_PATH_BYTES_MAX, SIGN_IN_S_MAX};
 use crate::accounts::oidc::settings::Client;
-use crate::accounts::oidc::{Issuer, Refused, Token};
+use crate::accounts::oidc::{Issuer, Person, Refused, Token};
 use crate::seal::Sealer;
 use crate::{clock, random};
 
@@ -160,11 +160,7 @@ impl<'a> SignIn<'a> {
     }
 
     /// Exchanges a callback's code.
-    pub async fn finish(
-        self,
-        attempt: &Attempt,
-        code: &str,
-    ) -> Result<(Principal, Session), Failure> {
+    pub async fn finish(self, attempt: &Attempt, code: &str) -> Result<(Person, Session), Failure> {
         if attempt.has_expired(clock::wall_clock_s()) {
             return Err(Failure::Expired);
         }
@@ -186,7 +182,7 @@ impl<'a> SignIn<'a> {
         if claims.name("nonce") != Some(attempt.nonce.as_str()) {
             return Err(Failure::Expired);
         }
-        let (principal, token) = self.accepted(&tokens).await?;
+        let (person, token) = self.accepted(&tokens).await?;
         let session = Session {
             id: secret(),
             is_id_token: token != tokens.access_token,
@@ -195,13 +191,13 @@ impl<'a> SignIn<'a> {
             name: claims.name("name").map(str::to_owned),
             email: claims.name("email").map(str::to_owned),
         };
-        Ok((principal, session))
+        Ok((Person { profile: claims.profile(), ..person }, session))
     }
 
-    /// The principal of a session, and the renewed session if its token no longer counted.
-    pub async fn resume(self, session: &Session) -> Result<(Principal, Option<Session>), Failure> {
+    /// The person of a session, and the renewed session if its token no longer counted.
+    pub async fn resume(self, session: &Session) -> Result<(Person, Option<Session>), Failure> {
         match self.verify(&session.token).await {
-            Ok(principal) => return Ok((principal, None)),
+            Ok(person) => return Ok((person, None)),
             Err(Refused::Unavailable) => return Err(Failure::Unavailable),
             Err(_) => {}
         }
@@ -213,7 +209,7 @@ impl<'a> SignIn<'a> {
         if session.is_id_token && tokens.id_token.is_none() {
             return Err(Failure::Expired);
         }
-        let (principal, token) = self.accepted(&tokens).await?;
+        let (person, token) = self.accepted(&tokens).await?;
         let renewed = Session {
             is_id_token: token != tokens.access_token,
             token,
@@ -221,7 +217,7 @@ impl<'a> SignIn<'a> {
             refresh_token: tokens.refresh_token.or_else(|| session.refresh_token.clone()),
             ..session.clone()
         };
-        Ok((principal, Some(renewed)))
+        Ok((person, Some(renewed)))
     }
 
     /// Revokes the session's refresh token, and returns the address that signs the browser out at
@@ -256,25 +252,25 @@ impl<'a> SignIn<'a> {
     }
 
     /// The first of the access token and the ID token that the API accepts.
-    async fn accepted(self, tokens: &Tokens) -> Result<(Principal, String), Failure> {
+    async fn accepted(self, tokens: &Tokens) -> Result<(Person, String), Failure> {
         let first = match self.verify(&tokens.access_token).await {
-            Ok(principal) => return Ok((principal, tokens.access_token.clone())),
+            Ok(person) => return Ok((person, tokens.access_token.clone())),
             Err(refused) => refused,
         };
         let Some(id_token) = &tokens.id_token else { return Err(Failure::of_token(first)) };
         match self.verify(id_token).await {
-            Ok(principal) => Ok((principal, id_token.clone())),
+            Ok(person) => Ok((person, id_token.clone())),
             // The settings ask for access tokens, so the first refusal is the one that matters.
             Err(Refused::Use | Refused::Audience) => Err(Failure::of_token(first)),
             Err(refused) => Err(Failure::of_token(refused)),
         }
     }
 
-    async fn verify(self, token: &str) -> Result<Principal, Refused> {
+    async fn verify(self, token: &str) -> Result<Person, Refused> {
         let token = Token::parse(token).ok_or(Refused::Invalid)?;
-        let principal = self.issuer.verify_or_fetch(&token).await?;
+        let person = self.issuer.verify_or_fetch(&token).await?;
         // An agent has no role on the pages.
-        if principal.role == Role::Agent { Err(Refused::NoRole) } else { Ok(principal) }
+        if person.principal.role == Role::Agent { Err(Refused::NoRole) } else { Ok(person) }
     }
 
     async fn endpoints(self) -> Result<Arc<Endpoints>, Failure> {

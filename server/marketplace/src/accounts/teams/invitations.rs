@@ -34,7 +34,7 @@ pub struct Invitation {
     pub id: InvitationId,
     pub expires_ms: LogTimeMs,
     pub partner: PartnerId,
-    /// `None` if the sender had no session.
+    /// `None` if the sender had no account.
     pub(crate) by: Option<UserId>,
     /// The digest of the e-mail address.
     pub(crate) address: u128,
@@ -130,7 +130,7 @@ impl Identity {
             id,
             expires_ms,
             partner,
-            by: caller.session().map(|_| caller.user),
+            by: caller.account(),
             address,
             invitee: Sealed::new(self.app.sealer(), id.0, invitee),
             salt: random::bits(),
@@ -177,32 +177,12 @@ impl Identity {
     /// Adds the invited user to the organisation, with a new account if the address has none, and
     /// signs them in.
     pub async fn accept(&self, token: &str, how: Acceptance<'_>) -> Result<Done<SignedIn>, Error> {
-        let secret = Purpose::Invitation.read(token).ok_or(Thing::Invitation)?;
-        self.app.catch_up().await?;
-        let open = self.app.row::<Invitation>(InvitationId(secret.id))?;
-        let open = open.filter(|it| secret.is_genuine(self.app.sealer(), it.salt));
-        let open = open.ok_or(Thing::Invitation)?;
-        let Invitee { email, language, rank } = open.invitee.open(self.app.sealer(), secret.id)?;
+        let (open, Invitee { email, language, rank }) = self.open_invitation(token).await?;
         let Acceptance { caller, password, name, from } = how;
         let enter = |transaction: &mut Transaction<'_>, mut user: User| {
-            transaction.get::<Invitation>(InvitationId(secret.id))?.ok_or(Thing::Invitation)?;
-            let sender = open.by.map(|id| transaction.get::<User>(id)).transpose()?;
-            let sender = sender.map(|erased| erased.ok_or(Thing::Invitation)).transpose()?;
-            let owner = Affiliation::Member(open.partner, Rank::Owner);
-            if sender.is_some_and(|sender| sender.affiliation != owner || sender.is_locked) {
-                return Err(Thing::Invitation.into());
-            }
             caller.map(|caller| transaction.by_caller(caller)).transpose()?;
-            transaction.by(user.acting(), user.id);
-            open.end(transaction, "accepted");
-            self.prove_address(transaction, &mut user)?;
-            self.join(transaction, &mut user, Affiliation::Member(open.partner, rank))?;
-            if rank.is_limited() {
-                let assignment: Assignment =
-                    transaction.get(secret.id)?.ok_or(Thing::Invitation)?;
-                transaction.put(user.id.0, &assignment);
-            }
-            self.begin_session(transaction, user.unless_locked()?, from, false)
+            self.take_invitation(transaction, &open, rank, &mut user)?;
+            self.begin_session(transaction, user, from, false)
         };
         let address = self.address(&email);
         match (self.user_at(address)?, &password) {
@@ -229,5 +209,59 @@ impl Identity {
                 entered.await
             }
         }
+    }
+
+    /// The same for a user of the external issuer, whose token has the new role from then on.
+    pub async fn accept_as(
+        &self,
+        token: &str,
+        caller: Option<&Principal>,
+    ) -> Result<Done<()>, Error> {
+        let (open, invitee) = self.open_invitation(token).await?;
+        let accepted = self.app.transact(|transaction| {
+            let invited = User::at(transaction, self.address(&invitee.email))?;
+            let own = invited.filter(|user| caller.and_then(Principal::account) == Some(user.id));
+            let mut user = own.ok_or(AccountError::NotInvited)?;
+            self.take_invitation(transaction, &open, invitee.rank, &mut user)?;
+            user.put(transaction);
+            Ok(())
+        });
+        accepted.await
+    }
+
+    async fn open_invitation(&self, token: &str) -> Result<(Invitation, Invitee), Error> {
+        let secret = Purpose::Invitation.read(token).ok_or(Thing::Invitation)?;
+        self.app.catch_up().await?;
+        let open = self.app.row::<Invitation>(InvitationId(secret.id))?;
+        let open = open.filter(|it| secret.is_genuine(self.app.sealer(), it.salt));
+        let open = open.ok_or(Thing::Invitation)?;
+        let invitee = open.invitee.open(self.app.sealer(), secret.id)?;
+        Ok((open, invitee))
+    }
+
+    /// The caller stores the user.
+    fn take_invitation(
+        &self,
+        transaction: &mut Transaction<'_>,
+        open: &Invitation,
+        rank: Rank,
+        user: &mut User,
+    ) -> Result<(), Error> {
+        transaction.get::<Invitation>(open.id)?.ok_or(Thing::Invitation)?;
+        let sender = open.by.map(|id| transaction.get::<User>(id)).transpose()?;
+        let sender = sender.map(|erased| erased.ok_or(Thing::Invitation)).transpose()?;
+        let owner = Affiliation::Member(open.partner, Rank::Owner);
+        if sender.is_some_and(|sender| sender.affiliation != owner || sender.is_locked) {
+            return Err(Thing::Invitation.into());
+        }
+        transaction.by(user.acting(), user.id);
+        open.end(transaction, "accepted");
+        self.prove_address(transaction, user)?;
+        self.join(transaction, user, Affiliation::Member(open.partner, rank))?;
+        if rank.is_limited() {
+            let assignment: Assignment = transaction.get(open.id.0)?.ok_or(Thing::Invitation)?;
+            transaction.put(user.id.0, &assignment);
+        }
+        if user.is_locked { Err(AccountError::Disabled.into()) } else { Ok(()) }
     }
 }

@@ -37,10 +37,12 @@ pub fn router() -> Router {
 }
 
 async fn page(ctx: PageContext, task: Task) -> Answer {
-    if ctx.uses_issuer() {
-        return ctx.see("/login");
+    match (ctx.uses_issuer(), task) {
+        (true, Task::Accept) if ctx.user.is_some() => {}
+        (true, Task::Accept) => return ctx.see(ctx.sign_in_address()),
+        (true, _) => return ctx.see("/login"),
+        (false, _) => ctx.may_anyone(Operation::SignIn).await?,
     }
-    ctx.may_anyone(Operation::SignIn).await?;
     ctx.render(&Page { ctx: &ctx, task })
 }
 
@@ -88,8 +90,13 @@ async fn accept(ctx: PageContext, ClientNetwork(from): ClientNetwork, form: Form
         name: check_name(form.text("/name"), check),
         from,
     })?;
-    let session = match Box::pin(ctx.state.accounts.accept(&code(&form), how)).await {
-        Ok(done) => done.made,
+    let (accounts, code) = (&ctx.state.accounts, code(&form));
+    let accepted = match ctx.state.outside_issuer {
+        Some(_) => Box::pin(accounts.accept_as(&code, how.caller)).await.map(|_| None),
+        None => Box::pin(accounts.accept(&code, how)).await.map(|done| Some(done.made)),
+    };
+    let session = match accepted {
+        Ok(session) => session,
         Err(Error::Account(AccountError::Credentials)) => {
             let detail = ctx.t("The invited address has an account. Enter its password.");
             return Err(ctx.own_fault("/password", detail));
@@ -100,7 +107,11 @@ async fn accept(ctx: PageContext, ClientNetwork(from): ClientNetwork, form: Form
         }
         Err(error) => return Err(error.into()),
     };
-    Ok(ctx.signed_in(&session, ctx.done("/partner", ctx.t("Welcome to the team."))?))
+    let welcome = ctx.done("/partner", ctx.t("Welcome to the team."))?;
+    Ok(match session {
+        Some(session) => ctx.signed_in(&session, welcome),
+        None => welcome,
+    })
 }
 
 /// A mail program may have broken its line.

@@ -4,7 +4,7 @@
 
 use holdfast_api_types::booking::BookingBody;
 use holdfast_api_types::error::PaymentError;
-use holdfast_api_types::payment::payee::PROMPTPAY;
+use holdfast_api_types::payment::payee::{PROMPTPAY, STRIPE_PROMPTPAY};
 use holdfast_api_types::payment::{Acceptance, PaymentOption};
 use holdfast_engine::booking::AT_HOTEL;
 use holdfast_engine::ids::BookingId;
@@ -34,15 +34,18 @@ impl PaymentMethods {
         let mut notes = Vec::new();
         let mut needs_account = false;
         let has_desk = options.iter().any(|option| option.method == AT_HOTEL);
+        let has_stripes_code = options.iter().any(|option| option.method == STRIPE_PROMPTPAY);
         for PaymentOption { method, acceptance, has_card_page } in options {
             match method {
+                // One code is enough, and Stripe's needs nobody to confirm it.
+                PROMPTPAY if has_stripes_code => {}
                 AT_HOTEL if acceptance == Acceptance::Accepted => {
                     offered.push((method, ctx.t("At the hotel")));
                 }
                 AT_HOTEL => needs_account = true,
-                PROMPTPAY if has_desk && acceptance == Acceptance::NeedsCard => {}
+                PROMPTPAY | STRIPE_PROMPTPAY if has_desk && acceptance == Acceptance::NeedsCard => {}
                 MOCK => offered.push((method, ctx.t("Test card"))),
-                PROMPTPAY => match acceptance {
+                PROMPTPAY | STRIPE_PROMPTPAY => match acceptance {
                     Acceptance::Accepted => offered.push((method, ctx.t("PromptPay (scan a QR code)"))),
                     Acceptance::NeedsCard => notes.push(ctx.t(
                         "PromptPay is not offered: nothing is due now, so a card guarantees the stay.",
@@ -82,15 +85,15 @@ impl PaymentMethods {
 
 /// Whether the method is a provider of real cards.
 fn is_card(method: &str) -> bool {
-    ![MOCK, PROMPTPAY, AT_HOTEL].contains(&method)
+    ![MOCK, PROMPTPAY, STRIPE_PROMPTPAY, AT_HOTEL].contains(&method)
 }
 
 pub async fn book(ctx: PageContext, form: Form) -> Answer {
     let caller = ctx.may_as_guest_of(form.text("/hold_id"), Operation::CreateBooking).await?;
     let method = form.text("/payment/method");
     let token = form.optional("/payment/token").filter(|_| method == MOCK);
-    let return_url =
-        is_card(method).then(|| format!("{}/holds/{}", ctx.origin, form.text("/hold_id")));
+    let return_url = (is_card(method) || method == STRIPE_PROMPTPAY)
+        .then(|| format!("{}/holds/{}", ctx.origin, form.text("/hold_id")));
     let body = json!({
         "hold_id": form.text("/hold_id"),
         "requests": form.optional("/requests"),
@@ -106,7 +109,7 @@ pub async fn book(ctx: PageContext, form: Form) -> Answer {
     draft.personal.reads_thai = ctx.is_thai();
     let hold = draft.hold.ok_or_else(|| Problem::not_found("hold"))?;
     if let Some(user) = ctx.user.as_ref().filter(|user| user.principal.user != caller.user) {
-        ctx.state.on_behalf_of(&caller).give_hold_to(hold, user.principal.user).await?;
+        ctx.state.on_behalf_of(&caller).give_hold_to(hold, user.principal.own_id()).await?;
     }
     let idempotency = form.key(&caller, &draft.meaning())?;
     let purchase = Purchase { by: ctx.state.on_behalf_of(&caller), draft: &draft, idempotency };

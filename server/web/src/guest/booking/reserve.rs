@@ -30,7 +30,7 @@ pub async fn reserve(ctx: PageContext, ClientNetwork(from): ClientNetwork, form:
     let (caller, token) = if ctx.user.is_some() {
         (ctx.may_as_guest(Operation::CreateHold).await?, None)
     } else {
-        // There are no visitors with an external issuer, or during an upgrade.
+        // There are no visitors during an upgrade, or if an external issuer decides who is a guest.
         let Ok((visitor, token)) = ctx.visit(&form, from).await else {
             return sign_in_first(&ctx, &fields);
         };

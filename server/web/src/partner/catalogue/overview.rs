@@ -128,6 +128,14 @@ fn steps(ctx: &PageContext, hotel: &Hotel, has_seller: bool) -> Vec<Step> {
 }
 
 impl Overview<'_> {
+    fn has_unpayable_plan(&self) -> bool {
+        let app = &self.ctx.state.app;
+        app.reader()
+            .products_of(self.hotel)
+            .iter()
+            .any(|(_, plan)| !app.can_be_paid(self.hotel, plan))
+    }
+
     fn done(&self) -> usize {
         self.steps.iter().filter(|step| step.is_done).count()
     }

@@ -36,16 +36,13 @@ pub fn router() -> Router {
 
 async fn page(ctx: PageContext) -> Answer {
     let caller = ctx.may(Operation::ListMembers).await?;
-    if ctx.uses_issuer() {
-        return ctx.see("/partner");
-    }
     let org = caller.org.ok_or_else(no_page)?;
     let members = ctx.state.list_members(org, &ctx.query(&["cursor"])?)?;
     let mut invitations = Vec::new();
     if ctx.may(Operation::ListInvitations).await.is_ok() {
         invitations.extend(ctx.state.list_invitations(org)?.into_iter().map(|(_, view)| view));
     }
-    ctx.render(&Page { ctx: &ctx, own_id: caller.user.to_string(), members, invitations })
+    ctx.render(&Page { ctx: &ctx, own_id: caller.own_id().to_string(), members, invitations })
 }
 
 async fn invite(ctx: PageContext, ClientNetwork(from): ClientNetwork, form: Form) -> Answer {

@@ -193,7 +193,7 @@ async fn finish_all(leavers: Vec<Leaver<'_>>) -> Results<Done<PurchaseOutcome>> 
 }
 
 impl<'a> Member<'a> {
-    /// Adds the commands of a purchase to the first round, if it is new, pays through a provider,
+    /// Adds the commands of a purchase to the first round, if it is new, pays by card,
     /// and has its rooms at once.
     fn join(
         position: usize,
@@ -204,7 +204,10 @@ impl<'a> Member<'a> {
         let Purchase { by, draft, idempotency } = *purchase;
         let Ok(Method::Provider(provider)) = purchase.method() else { return None };
         let Ok(Begun::First(claim)) = by.begin(idempotency) else { return None };
-        if purchase.has_key_of_stay() || purchase.check_declines().is_err() {
+        if !provider.keeps_card()
+            || purchase.has_key_of_stay()
+            || purchase.check_declines().is_err()
+        {
             return None;
         }
         let (hold, hotel, expected_total) = if let Some(stay) = &draft.stay {
@@ -249,7 +252,7 @@ impl<'a> Member<'a> {
             return Ok(None);
         }
         let mut payment = purchase.payment(self.intent, &hold.terms);
-        let charge = purchase.charge(&self.hotel, &hold.terms, &mut payment)?;
+        let charge = purchase.charge(self.provider, &self.hotel, &hold.terms, &mut payment)?;
         Ok(Some((payment, charge)))
     }
 

@@ -2,18 +2,93 @@
 //!
 //! **Invariant:** a request to book and the list of the methods ask the same functions.
 
+use std::borrow::Cow;
+
 use holdfast_api_types::error::Error;
-use holdfast_api_types::payment::payee::Payee;
+use holdfast_api_types::payment::payee::{Payee, STRIPE_PROMPTPAY};
 use holdfast_api_types::payment::{Acceptance, PaymentOption};
+use holdfast_api_types::principal::Principal;
 use holdfast_engine::booking::AT_HOTEL;
-use holdfast_engine::catalogue::Hotel;
+use holdfast_engine::catalogue::{Hotel, Offering, RatePlan};
 use holdfast_engine::hold::{Status, Strictness, Terms};
 use holdfast_engine::ids::{BookingId, HoldId};
 use holdfast_engine::money::{Amount, Currency};
+use holdfast_engine::search::places::{Entry, Sale};
 
 use crate::app::{App, OnBehalfOf};
+use crate::payments::PaymentProvider;
+
+pub(super) fn acceptance(provider: &dyn PaymentProvider, terms: &Terms) -> Acceptance {
+    match provider.takes(terms.currency) {
+        true if provider.keeps_card()
+            || terms.deposit_due() > Amount::ZERO
+            || terms.total == Amount::ZERO =>
+        {
+            Acceptance::Accepted
+        }
+        true => Acceptance::NeedsCard,
+        false => Acceptance::NotTaken,
+    }
+}
 
 impl App {
+    /// Whether some method lets a guest book this plan.
+    pub fn can_be_paid(&self, hotel: &Hotel, plan: &RatePlan) -> bool {
+        let currency = hotel.draft.currency;
+        if self.payments().takes_cards(currency) {
+            return true;
+        }
+        if plan.draft.deposit.is_nothing() {
+            return self.payment_settings(hotel).is_ok_and(|it| it.pay_at_hotel);
+        }
+        let has_payee = || {
+            self.payments().promptpay().is_some()
+                && matches!(self.promptpay_payee(hotel), Ok(Some(_)))
+        };
+        currency == Currency::THB && (self.pays_any_deposit_in_baht() || has_payee())
+    }
+
+    /// The hotel with only the offerings that the caller has a way to pay for. Its own staff can book any.
+    pub(crate) fn as_offered<'a>(
+        &self,
+        caller: Option<&Principal>,
+        hotel: &'a Hotel,
+    ) -> Cow<'a, Hotel> {
+        if self.payments().takes_cards(hotel.draft.currency)
+            || caller.is_some_and(|it| it.manages(hotel))
+        {
+            return Cow::Borrowed(hotel);
+        }
+        let is_payable = |it: &Offering| {
+            self.reader().rate_plan(it.rate_plan).is_some_and(|plan| self.can_be_paid(hotel, &plan))
+        };
+        let offerings = hotel.offerings.iter().copied().filter(is_payable).collect();
+        Cow::Owned(Hotel { offerings, ..hotel.clone() })
+    }
+
+    fn pays_any_deposit_in_baht(&self) -> bool {
+        let all = self.payments();
+        all.provider(STRIPE_PROMPTPAY).is_some()
+            || all.promptpay().is_some_and(|it| it.payee.is_some())
+    }
+
+    /// The same for a search, which reads a hotel's records only if the answer depends on them.
+    pub(crate) fn payable(&self) -> impl Fn(&Entry, &Offering) -> bool {
+        let takes_cards = self.payments().takes_cards(Currency::THB);
+        let pays_deposits = self.pays_any_deposit_in_baht();
+        move |entry, offering| {
+            let is_in_baht = entry.sale == Sale::Home;
+            (is_in_baht && takes_cards)
+                || self.reader().rate_plan(offering.rate_plan).is_some_and(|plan| {
+                    (is_in_baht && pays_deposits && !plan.draft.deposit.is_nothing())
+                        || self
+                            .reader()
+                            .hotel(entry.hotel)
+                            .is_some_and(|it| self.can_be_paid(&it, &plan))
+                })
+        }
+    }
+
     pub fn promptpay_acceptance(&self, hotel: &Hotel, terms: &Terms) -> Result<Acceptance, Error> {
         if terms.total == Amount::ZERO {
             return Ok(Acceptance::Accepted);
@@ -51,8 +126,7 @@ impl OnBehalfOf<'_> {
         for method in app.payments().methods() {
             let acceptance = match app.payments().provider(method) {
                 None => app.promptpay_acceptance(hotel, terms)?,
-                Some(provider) if provider.takes(terms.currency) => Acceptance::Accepted,
-                Some(_) => Acceptance::NotTaken,
+                Some(provider) => acceptance(provider, terms),
             };
             let has_card_page = app.has_card_page(method, terms.currency);
             options.push(PaymentOption { method, acceptance, has_card_page });

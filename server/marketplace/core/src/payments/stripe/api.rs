@@ -1,6 +1,6 @@
 //! Requests to Stripe's API: their pace, their retries, and what their statuses mean.
 //!
-//! **Invariant:** an error has Stripe's type and code but never its message, which may quote the key.
+//! **Invariant:** an error has Stripe's type, code and parameter but never its message, which may quote the key.
 
 use std::sync::Arc;
 
@@ -20,20 +20,24 @@ use crate::payments::limits::{
     STRIPE_PAUSE_MAX_MS,
 };
 
-/// Whatever the account's default is. Later versions do not take `payment_method_types`.
-const VERSION: &str = "2024-06-20";
+/// Whatever the account's default is. The next version does not take `payment_method_types`.
+const VERSION: &str = "2026-08-26.dahlia";
 
 /// The section `[payments.stripe]`.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Account {
     pub(crate) secret_key: Secret,
     pub(crate) webhook_secret: Secret,
+    pub(crate) is_live: bool,
+    /// The account that the operator has moved to.
+    pub(crate) id: Option<String>,
     pub(crate) api: Url,
     pub(crate) requests_per_second: u32,
 }
 
+#[derive(Clone)]
 pub struct Api {
-    account: Account,
+    pub(super) account: Account,
     client: Arc<LazyClient>,
     pace: Arc<Pace>,
     priority: Priority,
@@ -48,6 +52,8 @@ struct Reply {
     status: u16,
     /// The header `Stripe-Should-Retry`.
     should_retry: Option<bool>,
+    /// By which Stripe's dashboard and its support find the request.
+    request_id: Option<String>,
     body: Value,
 }
 
@@ -61,12 +67,7 @@ impl Api {
 
     /// The same connections and pace, for calls that a guest waits for.
     pub fn for_guests(&self) -> Self {
-        Self {
-            account: self.account.clone(),
-            client: Arc::clone(&self.client),
-            pace: Arc::clone(&self.pace),
-            priority: Priority::Guest,
-        }
+        Self { priority: Priority::Guest, ..self.clone() }
     }
 
     /// `path` follows `/v1/`. An empty `key` is none.
@@ -76,6 +77,24 @@ impl Api {
 
     pub async fn get(&self, path: &str, query: &Form<'_>) -> Result<Value, Unanswered> {
         Ok(judge(self.send(&Method::GET, path, "", query).await?)??)
+    }
+
+    /// `None` if the key's account and mode have no such object.
+    pub async fn find(&self, path: &str) -> Result<Option<Value>, Unanswered> {
+        let reply = self.send(&Method::GET, path, "", &[]).await?;
+        if reply.body["error"]["code"] == "resource_missing" {
+            return Ok(None);
+        }
+        Ok(Some(judge(reply)??))
+    }
+
+    /// `None` if a restricted key may not read it.
+    pub async fn account_id(&self) -> Result<Option<String>, Unanswered> {
+        let reply = self.send(&Method::GET, "account", "", &[]).await?;
+        if reply.status == 403 {
+            return Ok(None);
+        }
+        Ok(Some(text(&judge(reply)??, "id")?.to_owned()))
     }
 
     /// Succeeds also if the object is already gone.
@@ -97,17 +116,31 @@ impl Api {
     ) -> Result<Vec<Value>, Unanswered> {
         let mut all: Vec<Value> = Vec::new();
         for _ in 0..STRIPE_PAGES_MAX {
-            let mut query = vec![(field, value.to_owned()), ("limit", "100".to_owned())];
-            if let Some(last) = all.last() {
-                query.push(("starting_after", text(last, "id")?.to_owned()));
-            }
-            let mut page = self.get(path, &query).await?;
-            all.append(page["data"].as_array_mut().ok_or_else(|| lacks("data"))?);
-            if page["has_more"] == false {
+            let (page, has_more) =
+                self.page(path, &[(field, value.to_owned())], all.last()).await?;
+            all.extend(page);
+            if !has_more {
                 return Ok(all);
             }
         }
         Err(Unanswered::Unclear("a list is too long".to_owned()))
+    }
+
+    /// The objects of a list that follow one, newest first, and whether there are more.
+    pub async fn page(
+        &self,
+        path: &str,
+        filters: &Form<'_>,
+        after: Option<&Value>,
+    ) -> Result<(Vec<Value>, bool), Unanswered> {
+        let mut query = [filters, &[("limit", "100".to_owned())]].concat();
+        if let Some(last) = after {
+            query.push(("starting_after", text(last, "id")?.to_owned()));
+        }
+        let mut page = self.get(path, &query).await?;
+        let objects = std::mem::take(page["data"].as_array_mut().ok_or_else(|| lacks("data"))?);
+        let has_more = page["has_more"] != false && !objects.is_empty();
+        Ok((objects, has_more))
     }
 
     /// Repeats a guest's call while Stripe says that this may help.
@@ -167,22 +200,30 @@ impl Api {
                 return Err(Unanswered::Unclear("it is too large".to_owned()));
             }
         };
-        let should_retry = response.headers().get("stripe-should-retry");
+        let header = |name| response.headers().get(name)?.to_str().ok();
         Ok(Reply {
             status: response.status().as_u16(),
-            should_retry: should_retry.and_then(|value| value.to_str().ok()?.parse().ok()),
+            should_retry: header("stripe-should-retry").and_then(|value| value.parse().ok()),
+            request_id: header("request-id").filter(|id| is_id(id)).map(str::to_owned),
             body: serde_json::from_slice(&body).unwrap_or_default(),
         })
     }
 }
 
-fn judge(Reply { status, body, .. }: Reply) -> Result<Posted, Unanswered> {
+fn judge(Reply { status, body, request_id, .. }: Reply) -> Result<Posted, Unanswered> {
     if status == 200 && body.is_object() {
         return Ok(Ok(body));
     }
     let error = &body["error"];
     let word = |name| text(error, name).unwrap_or("none");
-    let why = format!("status {status}, type {}, code {}", word("type"), word("code"));
+    let parameter = error["param"].as_str().filter(|name| is_id(&name.replace(['[', ']'], "")));
+    let why = format!(
+        "status {status}, type {}, code {}, parameter {}, request {}",
+        word("type"),
+        word("code"),
+        parameter.unwrap_or("none"),
+        request_id.as_deref().unwrap_or("none"),
+    );
     match Cause::of(status, error) {
         Some(cause) => {
             let refusal = Refusal { cause, why };
@@ -200,11 +241,13 @@ fn failed(error: impl Into<anyhow::Error>) -> Unanswered {
     Unanswered::Unreachable(error.root_cause().to_string())
 }
 
-/// The path of a Checkout Session, a SetupIntent or a PaymentIntent.
+/// The path of a Checkout Session, a SetupIntent, a refund or a PaymentIntent.
 pub fn path_of(id: &str) -> String {
     let kind = match id.split('_').next() {
         Some("cs") => "checkout/sessions",
         Some("seti") => "setup_intents",
+        // Refunds of other means than cards have the second prefix.
+        Some("re" | "pyr") => "refunds",
         _ => "payment_intents",
     };
     format!("{kind}/{id}")

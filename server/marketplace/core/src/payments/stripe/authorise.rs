@@ -5,6 +5,8 @@
 //! the same idempotency key.
 
 use holdfast_api_types::error::PaymentError;
+use holdfast_api_types::language::Language;
+use holdfast_api_types::payment::payee::PROMPTPAY;
 use holdfast_engine::ids::BookingId;
 use holdfast_engine::money::Amount;
 use serde_json::Value;
@@ -12,14 +14,16 @@ use serde_json::Value;
 use super::api::{Api, path_of, text};
 use super::refusal::{Cause, Refusal};
 use super::{INTENT, money, unclear};
-use crate::payments::{Authorisation, Charge, Unanswered, intent_text};
+use crate::payments::limits::{STRIPE_NAME_CHARS_MAX, STRIPE_PAGE_S_OPEN, STRIPE_SUFFIX_CHARS_MAX};
+use crate::payments::{Authorisation, Charge, Purpose, Unanswered, intent_text};
 
 /// Records at Stripe that the guest has agreed to later charges.
 const AGREED: &str = "metadata[holdfast_later_charges]";
 
 type Form = Vec<(&'static str, String)>;
 
-pub async fn begin(api: &Api, charge: &Charge) -> Result<Authorisation, Unanswered> {
+/// Without `by_card`, the guest pays by PromptPay on the page.
+pub async fn begin(api: &Api, charge: &Charge, by_card: bool) -> Result<Authorisation, Unanswered> {
     let intent = intent_text(charge.intent);
     let mut form = vec![(INTENT, intent.clone())];
     let customer = match api.post("customers", &format!("{intent}_customer"), &form).await? {
@@ -27,10 +31,12 @@ pub async fn begin(api: &Api, charge: &Charge) -> Result<Authorisation, Unanswer
         Err(refusal) => return Ok(refused(&refusal, charge)),
     };
     form.push(("customer", customer.clone()));
-    form.push(("payment_method_types[]", "card".to_owned()));
-    form.extend(charge.return_url.as_ref().map(|_| (AGREED, "agreed".to_owned())));
+    form.push(("payment_method_types[]", if by_card { "card" } else { PROMPTPAY }.to_owned()));
+    form.extend((by_card && charge.return_url.is_some()).then(|| (AGREED, "agreed".to_owned())));
     let path = match &charge.return_url {
-        Some(return_url) if charge.token.is_empty() => on_checkout(charge, return_url, &mut form),
+        Some(return_url) if charge.token.is_empty() => {
+            on_checkout(charge, return_url, by_card, &mut form)
+        }
         _ => with_token(charge, &mut form),
     };
     let authorisation = match api.post(path, &intent, &form).await? {
@@ -58,6 +64,8 @@ fn with_token(charge: &Charge, form: &mut Form) -> &'static str {
         return "setup_intents";
     }
     form.extend(money(charge.amount, charge.currency));
+    form.push(("description", description(charge)));
+    form.extend(statement(charge).map(|name| ("statement_descriptor_suffix", name)));
     form.push(("capture_method", "manual".to_owned()));
     form.push(("setup_future_usage", "off_session".to_owned()));
     if charge.return_url.is_none() {
@@ -67,27 +75,61 @@ fn with_token(charge: &Charge, form: &mut Form) -> &'static str {
 }
 
 /// Completes the form, and returns its path.
-fn on_checkout(charge: &Charge, return_url: &str, form: &mut Form) -> &'static str {
+fn on_checkout(charge: &Charge, return_url: &str, by_card: bool, form: &mut Form) -> &'static str {
     let intent = intent_text(charge.intent);
-    form.push(("success_url", return_url.to_owned()));
-    form.push(("cancel_url", return_url.to_owned()));
+    // An intent begins with the time at which it was made.
+    let expires_s = (charge.intent >> 80) / 1_000 + u128::from(STRIPE_PAGE_S_OPEN);
+    let reads_thai = charge.purpose.as_ref().is_some_and(|it| it.reads_thai);
+    form.extend([
+        ("success_url", return_url.to_owned()),
+        ("cancel_url", return_url.to_owned()),
+        // Some accounts have it on by default, and it makes Stripe the seller.
+        ("managed_payments[enabled]", "false".to_owned()),
+        ("expires_at", expires_s.to_string()),
+        ("locale", if reads_thai { "th" } else { "auto" }.to_owned()),
+    ]);
     if charge.amount == Amount::ZERO {
         form.push(("mode", "setup".to_owned()));
+        // This page has no item to name the stay. The text is read as Markdown.
+        form.push(("custom_text[submit][message]", description(charge).replace(['[', ']'], "")));
         form.push(("setup_intent_data[metadata][holdfast_intent]", intent));
-    } else {
-        let name = format!("Booking {}", BookingId(charge.intent).reference());
-        form.extend([
-            ("mode", "payment".to_owned()),
-            ("line_items[0][quantity]", "1".to_owned()),
-            ("line_items[0][price_data][currency]", charge.currency.code().to_lowercase()),
-            ("line_items[0][price_data][unit_amount]", charge.amount.0.to_string()),
-            ("line_items[0][price_data][product_data][name]", name),
-            ("payment_intent_data[capture_method]", "manual".to_owned()),
-            ("payment_intent_data[setup_future_usage]", "off_session".to_owned()),
-            ("payment_intent_data[metadata][holdfast_intent]", intent),
-        ]);
+        return "checkout/sessions";
+    }
+    form.extend([
+        ("mode", "payment".to_owned()),
+        ("line_items[0][quantity]", "1".to_owned()),
+        ("line_items[0][price_data][currency]", charge.currency.code().to_lowercase()),
+        ("line_items[0][price_data][unit_amount]", charge.amount.0.to_string()),
+        ("line_items[0][price_data][product_data][name]", description(charge)),
+        ("payment_intent_data[description]", description(charge)),
+        ("payment_intent_data[metadata][holdfast_intent]", intent),
+    ]);
+    if by_card {
+        form.push(("payment_intent_data[capture_method]", "manual".to_owned()));
+        form.push(("payment_intent_data[setup_future_usage]", "off_session".to_owned()));
+        let suffix = "payment_intent_data[statement_descriptor_suffix]";
+        form.extend(statement(charge).map(|name| (suffix, name)));
     }
     "checkout/sessions"
+}
+
+/// The hotel, the dates and the booking's reference.
+fn description(charge: &Charge) -> String {
+    let reference = BookingId(charge.intent).reference();
+    let Some(Purpose { hotel, stay, reads_thai }) = charge.purpose.as_deref() else {
+        return reference;
+    };
+    let name = if *reads_thai { Language::Th } else { Language::En }.of(hotel);
+    let name = String::from_iter(name.chars().take(STRIPE_NAME_CHARS_MAX));
+    format!("{name}, {} – {} ({reference})", stay.check_in, stay.check_out)
+}
+
+/// The beginning of the hotel's English name. Stripe takes only Latin characters, and wants a letter.
+fn statement(charge: &Charge) -> Option<String> {
+    let name = &charge.purpose.as_ref()?.hotel.en;
+    let plain = name.chars().filter(|it| it.is_ascii_alphanumeric() || *it == ' ');
+    let plain = String::from_iter(plain.skip_while(|it| *it == ' ').take(STRIPE_SUFFIX_CHARS_MAX));
+    plain.contains(|it: char| it.is_ascii_alphabetic()).then(|| plain.trim_end().to_owned())
 }
 
 fn refused(refusal: &Refusal, charge: &Charge) -> Authorisation {
@@ -139,11 +181,29 @@ pub async fn cancel(api: &Api, id: &str) -> Result<(), Unanswered> {
         "open" => _ = api.post(&format!("{path}/expire"), "", &[]).await??,
         "canceled" | "expired" | "requires_payment_method" => {}
         "succeeded" if object["object"] == "setup_intent" => {}
+        "succeeded" if object["payment_method_types"][0] == PROMPTPAY => {
+            return_transfer(api, &object).await?;
+        }
         // Only a booking captures.
         "succeeded" => return Ok(()),
         _ => _ = api.post(&format!("{path}/cancel"), "", &[]).await??,
     }
-    match text(&object, "customer") {
+    delete_customer(api, &object).await
+}
+
+/// A transfer cannot be released. Stripe refunds a payment only once, so this needs no key.
+async fn return_transfer(api: &Api, payment: &Value) -> Result<(), Unanswered> {
+    let intent = text(&payment["metadata"], "holdfast_intent")?.to_owned();
+    let form = [("payment_intent", text(payment, "id")?.to_owned()), (INTENT, intent)];
+    match api.post("refunds", "", &form).await? {
+        Err(refusal) if refusal.cause != Cause::State => Err(refusal.into()),
+        _ => Ok(()),
+    }
+}
+
+/// Deletes the customer of a payment, and with them their card.
+pub async fn delete_customer(api: &Api, payment: &Value) -> Result<(), Unanswered> {
+    match text(payment, "customer") {
         Ok(customer) => api.delete(&format!("customers/{customer}")).await,
         Err(_) => Ok(()),
     }

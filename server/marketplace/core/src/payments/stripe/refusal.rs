@@ -9,15 +9,13 @@ use super::api::text;
 use crate::payments::Unanswered;
 
 /// The codes which say that a payment's state does not allow the request.
-const STATE_CODES: [&str; 9] = [
+const STATE_CODES: [&str; 7] = [
     "capture_charge_authorization_expired",
     "charge_already_captured",
     "charge_already_refunded",
-    "charge_disputed",
     "charge_expired_for_capture",
     "charge_not_refundable",
     "payment_intent_unexpected_state",
-    "refund_disputed_payment",
     "setup_intent_unexpected_state",
 ];
 
@@ -30,8 +28,10 @@ pub enum Cause {
     Token,
     /// Stripe does not take this amount, currency or return URL.
     Parameter,
-    /// The payment is already captured, refunded, disputed or over.
+    /// The payment is already captured, refunded or over.
     State,
+    /// Nothing can be refunded until a dispute has ended.
+    Disputed,
     /// The account is not set up for the request, or the object belongs to another account.
     Account,
     /// The secret key is wrong, or lacks a permission.
@@ -42,7 +42,7 @@ pub enum Cause {
 #[derive(Debug)]
 pub struct Refusal {
     pub cause: Cause,
-    /// Stripe's status, type and code.
+    /// Stripe's status, type, code and parameter, and the request's id.
     pub why: String,
 }
 
@@ -58,6 +58,7 @@ impl Cause {
         }
         Some(match (word("code"), word("param")) {
             (code, _) if STATE_CODES.contains(&code) => Self::State,
+            ("charge_disputed" | "refund_disputed_payment", _) => Self::Disputed,
             ("amount_too_small" | "amount_too_large", _)
             | (_, "amount" | "currency" | "return_url" | "success_url" | "cancel_url") => {
                 Self::Parameter
@@ -76,7 +77,7 @@ impl Refusal {
         let why = self.why.as_str();
         let cause = match self.cause {
             Cause::Card => return,
-            Cause::Parameter | Cause::State => {
+            Cause::Parameter | Cause::State | Cause::Disputed => {
                 tracing::info!(why, "Stripe has refused a request");
                 return;
             }
@@ -101,18 +102,18 @@ impl Refusal {
         metrics::counter!("holdfast_payment_provider_errors_total", "cause" => cause).increment(1);
     }
 
-    /// Whether the same request can succeed once the operator has acted.
-    pub fn is_of_account(&self) -> bool {
-        matches!(self.cause, Cause::Account | Cause::Key)
+    /// Whether the same request can succeed once the operator has acted, or a dispute has ended.
+    pub fn is_temporary(&self) -> bool {
+        matches!(self.cause, Cause::Account | Cause::Key | Cause::Disputed)
     }
 }
 
 impl From<Refusal> for Unanswered {
     fn from(refusal: Refusal) -> Self {
-        if refusal.cause == Cause::Key {
-            Self::Unreachable(refusal.why)
-        } else {
-            Self::Unclear(refusal.why)
+        match refusal.cause {
+            Cause::Key => Self::Unreachable(refusal.why),
+            Cause::Disputed => Self::Disputed(refusal.why),
+            _ => Self::Unclear(refusal.why),
         }
     }
 }

@@ -4,7 +4,7 @@
 
 use holdfast_api_types::booking::BookingStatus;
 use holdfast_api_types::payment::PaymentStatus;
-use holdfast_api_types::payment::payee::PROMPTPAY;
+use holdfast_api_types::payment::payee::{PROMPTPAY, STRIPE_PROMPTPAY};
 use holdfast_api_types::receipt::ReceiptView;
 use holdfast_engine::booking::AT_HOTEL;
 use holdfast_engine::booking::ledger::{Kind, State};
@@ -97,7 +97,7 @@ impl Page<'_> {
             is_by_method && step.state == State::Done && step.amount > Amount::ZERO
         });
         let method = match payment.method.as_str() {
-            PROMPTPAY => ctx.t("PromptPay"),
+            PROMPTPAY | STRIPE_PROMPTPAY => ctx.t("PromptPay"),
             AT_HOTEL => ctx.t("At the hotel"),
             "mock" => ctx.t("Test card"),
             _ => ctx.t("Card"),

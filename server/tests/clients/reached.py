@@ -8,8 +8,12 @@ import pathlib
 import sys
 
 ROLES = ("guest", "partner", "admin")
-# Its token is only in the mails about prices, which a node without a mail server does not write.
-UNREACHABLE = {"POST /v1/auth/email/unsubscribe"}
+UNREACHABLE = {
+    # Its token is only in the mails about prices, which a node without a mail server does not write.
+    "POST /v1/auth/email/unsubscribe",
+    # It needs a provider that has lost a payment, which the demo's never does.
+    "POST /v1/admin/bookings/{id}/payment/end",
+}
 
 directory = pathlib.Path(sys.argv[1])
 counted = {role: json.loads((directory / f"reached-{role}.json").read_text()) for role in ROLES}

@@ -165,6 +165,7 @@ BEFORE_ANY = {
     UPLOAD: PRESIGNED,
     "/v1/holds/{id}": HELD,
     "/v1/bookings": BOOKED,
+    "/v1/admin/bookings/{id}": BOOKED,
     "/v1/receipts": [*BOOKED, ("post", "/v1/bookings/{id}/receipts", {})],
     "/v1/photos": [*DRAFT, ("post", "/v1/hotels/{id}/photos", {})],
     "/v1/blocks": BLOCKED,

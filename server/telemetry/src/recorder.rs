@@ -53,6 +53,7 @@ fn show_alarms() {
     metrics::gauge!("holdfast_http_address_alarm", "listener" => "public").set(0.0);
     metrics::gauge!("holdfast_http_address_rate_alarm").set(0.0);
     metrics::gauge!("holdfast_tls_reload_failing").set(0.0);
+    metrics::gauge!("holdfast_payment_differences").set(0.0);
     metrics::gauge!("holdfast_files_damaged").set(0.0);
     metrics::counter!("holdfast_files_repaired_total").increment(0);
     metrics::counter!("holdfast_output_lines_dropped_total").increment(0);

@@ -94,6 +94,9 @@ async fn an_admin_ends_a_refund_only_if_the_key_cannot_see_its_payment() {
         let ended = till.app.admin().post(&path, "end", &json!({})).await.expect(200);
         assert_eq!(ended.body["payment"]["status"], "to_refund");
     }
+    // The first answer is repeated without asking Stripe.
+    drop(stripe);
+    till.app.admin().post(&path, "end", &json!({})).await.expect(200);
     till.app.close().await;
 }
 

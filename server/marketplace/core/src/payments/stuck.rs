@@ -17,6 +17,7 @@ use super::plan::{self, Next};
 use super::stripe::METHODS;
 use super::{PaymentProvider, STEPS};
 use crate::app::{App, Done, OnBehalfOf};
+use crate::idempotency::Begun;
 use crate::waits;
 
 /// The step that the provider is needed for, with its number.
@@ -48,6 +49,10 @@ impl OnBehalfOf<'_> {
     pub async fn end_step(self, id: BookingId, key: Idempotency) -> Result<Done<()>, Error> {
         let app = self.app;
         let payment = self.managed(id).await?.payment;
+        let _in_flight = match self.begin(key)? {
+            Begun::Stored(applied) => return Ok(applied.with(())),
+            Begun::First(claim) => claim,
+        };
         // Stripe's key sees the payments of a method that is no longer offered, too.
         let stripe = app.payments().stripe.as_ref().filter(|_| METHODS.contains(&&*payment.method));
         let stripe = stripe.map(|it| it as &dyn PaymentProvider);
@@ -60,7 +65,8 @@ impl OnBehalfOf<'_> {
             }
             None => false,
         };
-        let applied = self.transact(Some(key), |transaction| {
+        let applied = app.attempt(Some(key), |transaction| {
+            transaction.by_caller(self.principal)?;
             let booking = app.reader().booking(id).filter(|_| !is_seen);
             let open = booking.as_deref().and_then(|it| Some((it, open_step(it)?)));
             let (booking, (number, step)) = open.ok_or_else(|| app.booking_conflict())?;
@@ -71,6 +77,6 @@ impl OnBehalfOf<'_> {
             transaction.answer(&());
             Ok::<_, Error>(())
         });
-        Ok(applied.await?.with(()))
+        Ok(applied.await?.1.with(()))
     }
 }

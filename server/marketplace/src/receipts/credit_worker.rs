@@ -42,12 +42,10 @@ impl Change {
             Event::Paid { booking, .. } | Event::BookingArchived(booking) => {
                 Some(Self::Ledger(booking.id))
             }
-            Event::Noted(note)
-                if note.topic == Topic::Payment && note.subject.parse::<BookingId>().is_ok() =>
-            {
-                note.subject.parse().ok().map(Self::Ledger)
-            }
-            Event::Noted(note) => note.after.as_deref()?.parse().ok().map(Self::Document),
+            Event::Noted(note) => match note.subject.parse() {
+                Ok(id) if note.topic == Topic::Payment => Some(Self::Ledger(id)),
+                _ => note.after.as_deref()?.parse().ok().map(Self::Document),
+            },
             _ => None,
         }
     }

@@ -34,7 +34,13 @@ use crate::{memory, telemetry};
 /// How many progress lines to log during a replay when there is no terminal for a progress bar.
 const LOG_STEPS: u64 = 10;
 
-const VERSION: &str = concat!(env!("CARGO_PKG_VERSION"), " (", env!("COMMIT"), ")");
+/// Programs parse this, so it only grows at its end. Every build that has the switches of the tests
+/// calls itself `debug`.
+const VERSION: &str = if cfg!(debug_assertions) {
+    concat!(env!("CARGO_PKG_VERSION"), " (", env!("COMMIT"), ") profile debug")
+} else {
+    concat!(env!("CARGO_PKG_VERSION"), " (", env!("COMMIT"), ") profile ", env!("PROFILE_NAME"))
+};
 
 /// Hotel inventory and booking engine.
 #[derive(Debug, Parser)]
@@ -282,6 +288,15 @@ mod tests {
     #[test]
     fn the_command_line_is_consistent() {
         Cli::command().debug_assert();
+    }
+
+    #[test]
+    fn the_version_names_the_commit_and_then_the_profile() {
+        let (version, commit) = (env!("CARGO_PKG_VERSION"), env!("COMMIT"));
+        let profile = if cfg!(debug_assertions) { "debug" } else { env!("PROFILE_NAME") };
+        let expected = format!("holdfast {version} ({commit}) profile {profile}\n");
+        assert_eq!(Cli::command().render_version(), expected);
+        assert_ne!(env!("PROFILE_NAME"), "unknown", "cargo's folders have another layout");
     }
 
     #[test]

@@ -28,7 +28,16 @@ pub fn demo_binary(sh: &Shell) -> Result<PathBuf> {
     Ok(kept)
 }
 
-/// The binary that is packaged.
+/// The binary of `./dev package --quick`: optimised like the demo's, but without the features that
+/// the tests' dependencies switch on. With one of those, a log at the level `debug` would have the
+/// mirror's SQL statements, including the verifier of a password.
+pub fn quick_binary(sh: &Shell) -> Result<PathBuf> {
+    let command =
+        ["build", "--profile=quick", "--package=holdfast-server", "--config", ".cargo/demo.toml"];
+    executable(sh, "holdfast", &command)
+}
+
+/// The binary with the profile `release`, which has neither LTO nor PGO.
 pub fn release_binary(sh: &Shell) -> Result<PathBuf> {
     executable(sh, "holdfast", &["build", "--release", "--package", "holdfast-server"])
 }

@@ -9,7 +9,7 @@ use serde_json::{Value, json};
 use xshell::{Shell, cmd};
 
 use crate::stages::say;
-use crate::{cargo, install};
+use crate::{cargo, install, release};
 
 const VERSION: &str = env!("CARGO_PKG_VERSION");
 
@@ -21,7 +21,10 @@ const COMPLETIONS: [(&str, &str); 3] = [
 
 pub fn run(sh: &Shell, arguments: &[String]) -> Result<()> {
     install::packages(sh, &[("dpkg-dev", "command -v dpkg-shlibdeps")])?;
-    let binary = cargo::given_binary_or(sh, arguments, cargo::release_binary)?;
+    let binary = match arguments {
+        [flag] if flag == "--quick" => cargo::quick_binary(sh)?,
+        _ => cargo::given_binary_or(sh, arguments, release::dist_binary)?,
+    };
     let version = cmd!(sh, "{binary} --version").read()?;
     ensure!(version.contains(&format!(" {VERSION} ")), "{version} is not version {VERSION}");
     // The times in the archives are the commit's, so that the same binary gives the same bytes.
@@ -52,6 +55,8 @@ fn lay_out(sh: &Shell, prefix: &str, binary: &Path, sbom: &str) -> Result<()> {
     let root = crate::root();
     let _inside = sh.push_dir(sh.create_dir(prefix)?);
     cmd!(sh, "install -D {binary} bin/holdfast").quiet().run()?;
+    // The line tables go, and the names of functions stay for backtraces.
+    cmd!(sh, "strip --strip-debug bin/holdfast").quiet().run()?;
     cmd!(sh, "{binary} man share/man/man1").read()?;
     cmd!(sh, "gzip -9 --no-name --recursive share/man").quiet().run()?;
     for (shell, file) in COMPLETIONS {

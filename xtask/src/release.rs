@@ -58,6 +58,17 @@ pub fn build(sh: &Shell) -> Result<()> {
     Ok(())
 }
 
+/// The binary that is packaged. It is built unless the last build had the same sources.
+pub fn dist_binary(sh: &Shell) -> Result<PathBuf> {
+    let binary = program(sh, "holdfast")?;
+    let built_from = sh.read_file(dist_dir(sh).join("sources")).unwrap_or_default();
+    if built_from != sources_digest(sh)? || !binary.is_file() {
+        say("building with LTO and PGO, which takes long; `./dev package --quick` does without");
+        build(sh)?;
+    }
+    Ok(binary)
+}
+
 pub fn bench(sh: &Shell, arguments: &[String]) -> Result<()> {
     install::packages(sh, &PEERS)?;
     install_redis_and_valkey(sh);

@@ -16,27 +16,9 @@ jobs:
   # A job of its own, so that no crate is built beside staging's credentials.
   binary:
     name: Build the program for the load and the trials
-    runs-on: ubuntu-24.04
-    timeout-minutes: 90
-    # The program must run on Debian 12, whose glibc is older than the runner's.
-    container:
-      image: rust:1.95.0-bookworm # zizmor: ignore[unpinned-images]
-    env:
-      # The checkout belongs to another user than the container's.
-      GIT_CONFIG_COUNT: 1
-      GIT_CONFIG_KEY_0: safe.directory
-      GIT_CONFIG_VALUE_0: "*"
-    steps:
-      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
-        with:
-          persist-credentials: false
-      - run: ./dev package
-      - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
-        with:
-          name: binary
-          path: target/release/holdfast
-          retention-days: 1
-          if-no-files-found: error
+    uses: ./.github/workflows/binary.yml
+    permissions:
+      contents: read
 
   load:
     name: Load on staging

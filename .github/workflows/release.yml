@@ -16,11 +16,18 @@ jobs:
     permissions:
       contents: read
 
-  # It uses no cache, and has no credentials: crates run code while they are built.
+  binary:
+    name: Build the program
+    uses: ./.github/workflows/binary.yml
+    permissions:
+      contents: read
+
+  # It uses no cache, and has no credentials: crates run code while `./dev` is built.
   build:
-    name: Build and scan
+    name: Pack and scan
+    needs: binary
     runs-on: ubuntu-24.04
-    timeout-minutes: 90
+    timeout-minutes: 30
     permissions:
       contents: read
     steps:
@@ -28,7 +35,11 @@ jobs:
         with:
           persist-credentials: false
       - uses: ./.github/actions/prepare
-      - run: ./dev publish build "$GITHUB_REF_NAME"
+      - uses: actions/download-artifact@3e5f45b2cfb9172054b4087a40e8e0b5a5461e7c # v8.0.1
+        with:
+          name: binary
+          path: target
+      - run: ./dev publish build "$GITHUB_REF_NAME" --binary target/holdfast
       - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
         with:
           name: build

@@ -5,6 +5,7 @@ import base64
 import hashlib
 import json
 import os
+import shutil
 import tempfile
 import tomllib
 from pathlib import Path
@@ -34,25 +35,48 @@ def release_notes(tag: str) -> str:
     return rest.split("\n## ")[0].strip()
 
 
-def build(tag: str | None) -> None:
-    """The packages get the image's binary, which runs on Debian 12 wherever it was built."""
+def build(tag: str | None, binary: Path | None) -> None:
+    """The image and the packages get the same program. Without a binary, Docker compiles one for a preview."""
     if tag:
         release_notes(tag)
-    commit = f"HOLDFAST_COMMIT={read('git', 'rev-parse', '--short=8', 'HEAD')}"
+        if not binary:
+            raise Failure("a release needs the program of `./dev release`: name it with --binary")
+    commit = read("git", "rev-parse", "--short=8", "HEAD")
     # With its provenance, the image would be an index of two manifests.
-    options = ("--provenance=false", "--build-arg", commit, "-t", LOCAL_IMAGE)
-    run("docker", "build", *options, "-f", ROOT / "deploy/docker/Dockerfile", ROOT)
+    options = ("--provenance=false", "-t", LOCAL_IMAGE, "-f", ROOT / "deploy/docker/Dockerfile")
+    with tempfile.TemporaryDirectory() as work:
+        program = Path(work, "holdfast")
+        if binary:
+            copy_dist_build(binary, program, commit)
+            # This fails unless the program runs on Debian 12.
+            run("docker", "build", *options, "--build-arg", "PROGRAM=prebuilt", work)
+        else:
+            run("docker", "build", *options, "--build-arg", f"HOLDFAST_COMMIT={commit}", ROOT)
+            copy_from_image(program)
+        run(str(ROOT / "dev"), "package", program)
     TARGET.mkdir(exist_ok=True)
     run("docker", "save", "-o", ARCHIVE, LOCAL_IMAGE)
-    with tempfile.TemporaryDirectory() as work:
-        container = read("docker", "create", LOCAL_IMAGE)
-        try:
-            run("docker", "cp", f"{container}:/usr/bin/holdfast", f"{work}/holdfast")
-        finally:
-            read("docker", "rm", "--volumes", container)
-        run(str(ROOT / "dev"), "package", f"{work}/holdfast")
     describe_image()
     scan()
+
+
+def copy_dist_build(binary: Path, program: Path, commit: str) -> None:
+    if not binary.is_file():
+        raise Failure(f"{binary} is not a file")
+    shutil.copyfile(binary, program)
+    # An artifact of a workflow loses its mode.
+    program.chmod(0o755)
+    version = read(str(program), "--version")
+    if not f"{version} ".startswith(f"holdfast {VERSION} ({commit}) profile dist "):
+        raise Failure(f"{binary} is `{version}`, not the `dist` build of {commit}: run `./dev release`")
+
+
+def copy_from_image(program: Path) -> None:
+    container = read("docker", "create", LOCAL_IMAGE)
+    try:
+        run("docker", "cp", f"{container}:/usr/bin/holdfast", program)
+    finally:
+        read("docker", "rm", "--volumes", container)
 
 
 def describe_image() -> None:
@@ -147,6 +171,9 @@ def main() -> None:
     commands = parser.add_subparsers(dest="command", required=True)
     building = commands.add_parser("build", help="build target/image.tar and target/package, with SBOMs, and scan")
     building.add_argument("tag", nargs="?", help="of a release; it must be v and the version")
+    source = building.add_mutually_exclusive_group(required=True)
+    source.add_argument("--binary", type=Path, help="the program that `./dev release` has built on Debian 12")
+    source.add_argument("--preview", action="store_true", help="compile the profile `release` in Docker instead")
     pushing = commands.add_parser("push", help="push the image to ECR, and print it with its digest")
     pushing.add_argument("tag")
     pushing.add_argument("--github", action="store_true", help="to GitHub's container registry instead")
@@ -155,12 +182,14 @@ def main() -> None:
     signing.add_argument("--key", help="a private key for cosign, instead of the workflow's identity")
     commands.add_parser("release", help="make a release on GitHub from the signed packages").add_argument("tag")
     arguments = parser.parse_args()
-    if arguments.command == "sign":
+    if arguments.command == "build":
+        build(arguments.tag, arguments.binary)
+    elif arguments.command == "sign":
         sign(arguments.image, arguments.key)
     elif arguments.command == "push" and arguments.github:
         push_to_github(arguments.tag)
     else:
-        {"build": build, "push": push, "release": release}[arguments.command](arguments.tag)
+        {"push": push, "release": release}[arguments.command](arguments.tag)
 
 
 if __name__ == "__main__":

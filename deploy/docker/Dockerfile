@@ -4,7 +4,8 @@
 #     docker build -f deploy/docker/Dockerfile -t localhost/holdfast \
 #         --build-arg HOLDFAST_COMMIT="$(git rev-parse --short=8 HEAD)" .
 #
-# With `--build-arg PROGRAM=prebuilt`, the context is a folder with a `holdfast` that runs on Debian 12.
+# That compiles the profile `release`. With `--build-arg PROGRAM=prebuilt`, the context is a folder with a
+# `holdfast` that runs on Debian 12, which is how the image of a release gets the profile `dist`.
 ARG PROGRAM=compiled
 
 FROM docker.io/library/rust:1.95.0-slim-bookworm AS compiled

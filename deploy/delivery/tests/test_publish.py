@@ -6,6 +6,7 @@ import json
 import os
 import subprocess
 import unittest
+from pathlib import Path
 
 from ..command import find
 from ..publish import VERSION
@@ -50,8 +51,45 @@ class Publishing(unittest.TestCase):
         self.assertEqual(self.account.calls, [])
 
     def test_a_tag_that_is_not_the_version_is_refused_before_the_build(self):
-        self.assertIn("Cargo.toml has the version", self.account.run("publish", "build", "v0.0.1", exit_code=1))
+        output = self.account.run("publish", "build", "v0.0.1", "--binary", "holdfast", exit_code=1)
+        self.assertIn("Cargo.toml has the version", output)
         self.assertEqual(self.account.calls, [])
+
+    def binary(self, version):
+        """Like an artifact of a workflow, it is not executable."""
+        file = self.account.folder / "holdfast"
+        file.write_text(f"#!/bin/sh\necho 'holdfast {VERSION} {version}'\n")
+        return str(file)
+
+    def test_a_release_refuses_every_program_but_the_dist_build_of_its_commit(self):
+        build = ("publish", "build", f"v{VERSION}")
+        self.account.install("git", lambda arguments: (0, "0123abcd"))
+        others = [f"(0123abcd) profile {name}" for name in ("release", "release-lto", "quick", "distant")]
+        for version in [*others, "(0123abcd)", "(4567cdef) profile dist"]:
+            output = self.account.run(*build, "--binary", self.binary(version), exit_code=1)
+            self.assertIn("not the `dist` build of 0123abcd", output)
+        self.assertIn("is not a file", self.account.run(*build, "--binary", self.packages, exit_code=1))
+        self.assertIn("name it with --binary", self.account.run(*build, "--preview", exit_code=1))
+        self.assertIn("is required", self.account.run(*build, exit_code=2))
+        self.assertEqual(self.account.arguments("docker"), [])
+
+    def test_the_image_and_the_packages_of_a_release_get_the_named_program(self):
+        def docker(arguments):
+            if arguments[0] == "build" and "PROGRAM=prebuilt" in arguments:
+                in_image.append(Path(arguments[-1], "holdfast").read_text())
+            return 0, ""
+
+        in_image = []
+        binary = self.binary("(0123abcd) profile dist")
+        (self.packages / f"holdfast-{VERSION}-image.cdx.json").write_text("pkg:deb/debian/libc6@2.36")
+        self.account.replace_dev(f'test "$1" = package && cp "$2" {self.packages}/packed')
+        self.account.install("docker", docker)
+        self.account.install("git", lambda arguments: (0, "0123abcd"))
+        for scanner in ("syft", "trivy"):
+            self.account.install(scanner, lambda arguments: (0, ""))
+        self.account.run("publish", "build", "--binary", binary)
+        self.assertEqual(in_image, [Path(binary).read_text()])
+        self.assertEqual(in_image, [(self.packages / "packed").read_text()])
 
     def test_the_build_fails_on_a_finding_and_on_an_image_that_hides_its_libraries(self):
         def syft(arguments):
@@ -64,13 +102,13 @@ class Publishing(unittest.TestCase):
         self.account.install("git", lambda arguments: (0, "0123abcd"))
         self.account.install("syft", syft)
         self.account.install("trivy", lambda arguments: (0, ""))
-        self.assertIn("does not name its libraries", self.account.run("publish", "build", exit_code=1))
+        self.assertIn("does not name its libraries", self.account.run("publish", "build", "--preview", exit_code=1))
         components.append({"purl": "pkg:deb/debian/libc6@2.36"})
-        self.account.run("publish", "build")
+        self.account.run("publish", "build", "--preview")
         checked = subprocess.check_output(["sha256sum", "--check", "SHA256SUMS"], cwd=self.packages, text=True)
         self.assertIn(f"{sbom.name}: OK", checked)
         self.account.install("trivy", lambda arguments: (int("--exit-code=1" in arguments), ""))
-        self.assertIn("trivy", self.account.run("publish", "build", exit_code=1))
+        self.assertIn("trivy", self.account.run("publish", "build", "--preview", exit_code=1))
 
     def test_an_image_is_pushed_once_and_a_tag_with_another_image_is_refused(self):
         def archive(configuration):

@@ -3,14 +3,16 @@
 //! ```text
 //!  63      62        58 57      56                            32 31                           0
 //! ┌───────┬────────────┬───────┬────────────────────────────────┬──────────────────────────────┐
-//! │ known │ cheapest 5 │ taxes │ offerings without conditions 25 │ lowest price for two adults 32 │
+//! │ known │ cheapest 5 │ taxes │ offerings without conditions 25 │ lowest price of the night 32 │
 //! └───────┴────────────┴───────┴────────────────────────────────┴──────────────────────────────┘
 //! ```
 //!
 //! A city is scanned by reading one word per hotel and night, instead of a cell for each room type
-//! and a rate word for each plan. Searches make the words, and every write to a calendar or to the
-//! catalogue makes them unknown again. **Invariant**: a search that begins after a write never uses
-//! a summary made from what was there before.
+//! and a rate word for each plan. Each number of adults has its own words. Searches make them, and
+//! every write to a calendar or to the catalogue makes them unknown again.
+//!
+//! **Invariant**: a search that begins after a write never uses a summary made from what was there
+//! before.
 //!
 //! An unknown word is the number of the change that made it so. A search notes it, reads the
 //! calendars, and replaces exactly that word: if there was a change in between, it fails.
@@ -29,6 +31,8 @@ use crate::money::Amount;
 use crate::state::Shared;
 use crate::sync::{AtomicU64, SCHEDULED, lock};
 
+/// Rooms for more adults are searched without summaries.
+const ADULTS_MAX: usize = 4;
 const KNOWN: u64 = 1 << 63;
 /// An unknown word that a search is about to fill for the first time.
 const WANTED: u64 = KNOWN - 1;
@@ -49,7 +53,8 @@ const _: () = assert!(FLAGS_AT + OFFERINGS as u32 + 1 == CHEAPEST_AT && OFFERING
 
 /// The summaries of all hotels.
 pub(crate) struct Summaries {
-    rows: Rows<AtomicU64>,
+    /// For one adult, for two, and so on.
+    by_adults: [Rows<AtomicU64>; ADULTS_MAX],
     /// The number of the last change.
     changes: AtomicU64,
     /// Odd while a hotel's new description is being published.
@@ -62,7 +67,7 @@ pub(crate) struct Summary {
     /// A bit for each offering, by position, that can be booked for every stay that includes the
     /// nights; and [`TAXES`].
     flags: u32,
-    /// The offering, one of them, that has the lowest price on every night; the first of equal ones.
+    /// The offering, one of them, that has the lowest total on every night; the first of equal ones.
     cheapest: u8,
     /// No stay costs less before taxes. `None` if a night has nothing to sell.
     least: Option<Amount>,
@@ -92,13 +97,16 @@ impl Summary {
         if let Some(position) = position {
             self.flags |= 1 << position;
         }
-        if tax_inclusive {
+        // Beside prices with taxes, the lowest one without them need not give the lowest total.
+        if tax_inclusive && self.adds_taxes() {
             self.flags &= !TAXES;
+            self.cheapest = NONE;
         }
         if self.least.is_none_or(|least| price < least) {
             self.least = Some(price);
             // A price past the word's width is cut, so it is only a lower bound.
-            self.cheapest = position.filter(|_| price < Amount(PRICE_MAX)).unwrap_or(NONE);
+            let is_exact = price < Amount(PRICE_MAX) && (tax_inclusive || self.adds_taxes());
+            self.cheapest = position.filter(|_| is_exact).unwrap_or(NONE);
         }
     }
 
@@ -113,9 +121,9 @@ impl Summary {
         }
     }
 
-    /// Whether an offering can certainly be booked.
-    pub const fn is_sure(self) -> bool {
-        self.flags & (TAXES - 1) != 0
+    /// The positions of the offerings that can certainly be booked.
+    pub fn sure(self) -> impl Iterator<Item = usize> {
+        (0..usize::from(OFFERINGS)).filter(move |at| self.flags & (1 << at) != 0)
     }
 
     /// Whether taxes are added to every price.
@@ -130,7 +138,7 @@ impl Summary {
 
     /// The position of the offering that certainly has this sum and the lowest total, if known.
     pub fn cheapest(self) -> Option<usize> {
-        (self.cheapest < OFFERINGS && self.adds_taxes()).then_some(usize::from(self.cheapest))
+        (self.cheapest < OFFERINGS).then_some(usize::from(self.cheapest))
     }
 
     #[inline]
@@ -155,7 +163,7 @@ impl Summary {
 impl Default for Summaries {
     fn default() -> Self {
         Self {
-            rows: Rows::new(HOTELS_CEILING),
+            by_adults: std::array::from_fn(|_| Rows::new(HOTELS_CEILING)),
             changes: AtomicU64::new(0),
             catalogue: AtomicU64::new(0),
         }
@@ -165,7 +173,7 @@ impl Default for Summaries {
 /// For the writer.
 impl Summaries {
     pub fn set_horizon(&self, horizon_nights: u16) {
-        self.rows.set_horizon(horizon_nights);
+        self.by_adults.iter().for_each(|rows| rows.set_horizon(horizon_nights));
     }
 
     /// Publishes a hotel's description by `publish`. Its summaries refer to the positions of its
@@ -181,7 +189,9 @@ impl Summaries {
             self.forget(hotel, Night(0), u16::MAX);
         } else if !SCHEDULED {
             // Without a row, as under a model checker, searches read the calendars.
-            self.rows.grow(hotel.0);
+            for rows in &self.by_adults {
+                rows.grow(hotel.0);
+            }
         }
         // Release: whoever sees it sees the description, and no summary from before.
         self.catalogue.store(version + 2, Ordering::Release);
@@ -189,14 +199,17 @@ impl Summaries {
 
     /// Makes these nights of a hotel unknown. The caller has changed what they are made from.
     fn forget(&self, hotel: HotelIx, from: Night, count: u16) {
-        let Some(row) = self.rows.row(hotel.0) else { return };
+        let mut rows = self.by_adults.iter().filter_map(|rows| rows.row(hotel.0)).peekable();
+        if rows.peek().is_none() {
+            return;
+        }
         // Relaxed: only the writer changes it.
         let change = self.changes.load(Ordering::Relaxed) + 1;
         self.changes.store(change, Ordering::Relaxed);
         // SeqCst: pairs with the fence in `fill`. Either this thread sees that a word is wanted, or
         // the search sees what has changed.
         fence(Ordering::SeqCst);
-        for part in row.parts(from, count) {
+        for part in rows.flat_map(|row| row.parts(from, count)) {
             // Relaxed: ordered by the fence.
             for slot in part.iter().filter(|slot| slot.load(Ordering::Relaxed) != 0) {
                 // Release: pairs with the Acquire in `get`, so that whoever sees the number sees
@@ -283,11 +296,30 @@ impl NightSummaries<'_> {
         self.summaries.catalogue.load(Ordering::Acquire) == self.version
     }
 
-    /// All nights of a hotel together. `make` reads the calendars if the summary of a night is
-    /// unknown, and returns those of all nights. `None` if the hotel has no summaries.
     #[inline]
-    pub fn get(&self, hotel: HotelIx, make: impl FnOnce() -> Few<Summary, 8>) -> Option<Summary> {
-        let row = self.summaries.rows.row_for(hotel.0, &self.span)?;
+    fn row(&self, hotel: HotelIx, adults: u8) -> Option<Row<'_, AtomicU64>> {
+        let rows = self.summaries.by_adults.get(usize::from(adults).checked_sub(1)?)?;
+        rows.row_for(hotel.0, &self.span)
+    }
+
+    #[inline]
+    pub fn prefetch(&self, hotel: HotelIx, adults: u8) {
+        if let Some(row) = self.row(hotel, adults) {
+            row.prefetch_over(&self.span);
+        }
+    }
+
+    /// All nights of a hotel together, for a room with so many adults. `make` reads the calendars if
+    /// the summary of a night is unknown, and returns those of all nights. `None` if there are no such
+    /// summaries.
+    #[inline]
+    pub fn get(
+        &self,
+        hotel: HotelIx,
+        adults: u8,
+        make: impl FnOnce() -> Few<Summary, 8>,
+    ) -> Option<Summary> {
+        let row = self.row(hotel, adults)?;
         let mut nights = Summary::NO_NIGHTS;
         for slot in row.over(&self.span).flatten() {
             // Acquire: pairs with the Releases in `forget` and `fill`: what the summary was made

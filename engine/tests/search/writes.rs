@@ -4,8 +4,13 @@
 //! next one is there when a write makes it wrong.
 
 use holdfast_engine::block::{BlockDraft, BlockLine};
-use holdfast_engine::catalogue::{Adjustment, Occupancies, Occupancy, OccupancyPrice, StayRules};
-use holdfast_engine::command::{AddBlock, ChangeRatePlan, Release, ReleaseBlock, RemoveRatePlan};
+use holdfast_engine::catalogue::{
+    Adjustment, AgeBand, AgeBands, ChildCharge, Occupancies, Occupancy, OccupancyPrice,
+    RoomTypeDraft, StayRules,
+};
+use holdfast_engine::command::{
+    AddBlock, ChangeRatePlan, ChangeRoomType, Release, ReleaseBlock, RemoveRatePlan,
+};
 use holdfast_engine::ids::{BlockId, HoldId};
 use holdfast_engine::rates::OccupancyPrices;
 
@@ -27,6 +32,10 @@ enum Write {
     /// Holds expire, and perhaps days pass: more than the calendars have.
     Wait(u64),
     Plan(PlanDraft),
+    /// A room's most adults and children.
+    Room(u8, u8),
+    /// Small children are free and do not count, those up to eleven pay, and older ones are adults.
+    Bands(bool),
     Add,
     Remove,
     Status(bool),
@@ -75,7 +84,9 @@ fn write() -> impl Strategy<Value = Write> {
         4 => Just(Write::Hold),
         2 => Just(Write::Release),
         2 => prop_oneof![Just(20 * MINUTE), Just(DAY), Just(30 * DAY), Just(80 * DAY)].prop_map(Write::Wait),
-        2 => plan.prop_map(Write::Plan),
+        3 => plan.prop_map(Write::Plan),
+        3 => (1u8..6, 0u8..3).prop_map(|(adults, children)| Write::Room(adults, children)),
+        2 => any::<bool>().prop_map(Write::Bands),
         1 => Just(Write::Add),
         1 => Just(Write::Remove),
         1 => any::<bool>().prop_map(Write::Status),
@@ -138,6 +149,30 @@ impl Market {
                 self.world.sweep();
             }
             Write::Plan(draft) => self.change_plan(product, *draft),
+            &Write::Room(max_adults, max_children) => {
+                let max_occupancy = max_adults + max_children;
+                let draft = RoomTypeDraft {
+                    max_adults,
+                    max_children,
+                    max_occupancy,
+                    ..drafts::room_type()
+                };
+                let (room_type, principal, version) = (product.room_type, OWNER, None);
+                let change = ChangeRoomType { room_type, principal, version, draft };
+                self.world.run(Verb::ChangeRoomType(change));
+            }
+            Write::Bands(has_bands) => {
+                let free = AgeBand { up_to_age: 2, charge: ChildCharge::Free, counts: false };
+                let paying = AgeBand {
+                    up_to_age: 11,
+                    charge: ChildCharge::Fixed(Amount(20_000)),
+                    counts: true,
+                };
+                let age_bands = AgeBands(if *has_bands { vec![free, paying] } else { Vec::new() });
+                let draft = HotelDraft { age_bands, ..drafts::hotel() };
+                let (hotel, principal, version) = (product.hotel, OWNER, None);
+                self.world.run(Verb::ChangeHotel(ChangeHotel { hotel, principal, version, draft }));
+            }
             Write::Add => {
                 let rate_plan = self.world.rate_plan(product.room_type);
                 let added = Product { rate_plan, ..product };
@@ -175,22 +210,29 @@ impl Market {
     /// Searches for the first hotel and their number, and compares with asking every hotel.
     fn check(&self) {
         let today = self.world.now.night();
-        for (from, nights, rooms, sort) in [
-            (0, 1, 1, Sort::Price),
-            (1, 3, 1, Sort::Recommended),
-            (2, 5, 1, Sort::Price),
-            (3, 2, 2, Sort::Price),
-            (3, 2, 1, Sort::Stars),
+        let one_room = |adults, children: &[u8]| Party::alike(1, adults, children);
+        for (from, nights, party, sort) in [
+            (0, 1, one_room(2, &[]), Sort::Price),
+            (1, 3, one_room(2, &[]), Sort::Recommended),
+            (2, 5, one_room(2, &[]), Sort::Price),
+            (3, 2, Party::alike(2, 2, &[]), Sort::Price),
+            (3, 2, one_room(2, &[]), Sort::Stars),
+            (1, 3, one_room(1, &[]), Sort::Price),
+            (1, 3, one_room(1, &[14]), Sort::Price),
+            (2, 2, one_room(2, &[7]), Sort::Price),
+            (2, 2, one_room(2, &[7, 1]), Sort::Price),
+            (0, 4, one_room(3, &[]), Sort::Price),
+            (0, 4, one_room(4, &[14]), Sort::Price),
         ] {
             let stay = Stay { check_in: today.plus(from), check_out: today.plus(from + nights) };
-            let mut query = query(Area::Province(10), stay, rooms, sort);
-            query.now = self.world.now;
+            let mut query = query(Area::Province(10), stay, 1, sort);
+            (query.now, query.party) = (self.world.now, party);
             let expected = naive(&self.world, &query, HOTELS);
             query.limit = 1;
             let page = self.world.reader.search(&query);
             let found: Vec<_> = page.items.iter().map(|item| (item.key, item.id)).collect();
-            assert_eq!(found, expected.iter().copied().take(1).collect::<Vec<_>>(), "{stay:?}");
-            assert_eq!((page.total, page.more), (expected.len(), expected.len() > 1), "{stay:?}");
+            assert_eq!(found, expected.iter().copied().take(1).collect::<Vec<_>>(), "{query:?}");
+            assert_eq!((page.total, page.more), (expected.len(), expected.len() > 1), "{query:?}");
         }
     }
 }

@@ -141,12 +141,12 @@ async fn a_search_and_the_offers_have_only_the_plans_that_some_method_can_book()
             (json!({"promptpay": "+66898765432", "pay_at_hotel": true}), vec![free, prepaid]),
         ] {
             set(&app, &hotel, settings).await;
-            // Searches for two adults use summaries.
-            for adults in [1, 2] {
-                let stay = format!("check_in=2027-01-20&check_out=2027-01-21&adults={adults}");
+            // A search with this filter uses no summaries.
+            for filter in ["", "&meal_plan=room_only"] {
+                let stay = "check_in=2027-01-20&check_out=2027-01-21&adults=2";
                 let found = app
                     .nobody()
-                    .get(&format!("/v1/search?destination=prv_83&{stay}"))
+                    .get(&format!("/v1/search?destination=prv_83&{stay}{filter}"))
                     .await
                     .expect(200);
                 assert_eq!(

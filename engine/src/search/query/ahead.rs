@@ -24,7 +24,7 @@ impl Reader {
         ahead: &mut Ahead<'a>,
         best: &mut Best,
     ) {
-        self.prefetch_for(asked.span, candidate);
+        self.prefetch_for(asked, candidate);
         if ahead.len() == HOTELS_AHEAD {
             ahead.pop_front().into_iter().for_each(|next| self.look_at(asked, &next, best));
         }
@@ -41,13 +41,15 @@ impl Reader {
     }
 
     /// Prefetches the calendars that will be read, those of each room type once.
-    pub(super) fn prefetch_for(&self, span: &Span, candidate: Candidate<'_>) {
+    pub(super) fn prefetch_for(&self, asked: &SearchRequest<'_>, candidate: Candidate<'_>) {
+        let span = asked.span;
         if let Some(offering) = candidate.cheapest_offering() {
             prefetch_for(self.shared.cells.row_for(offering.room_type.0, span), span);
             return;
         }
         let mut known = None;
-        for offering in candidate.offerings {
+        let adults = asked.same.map_or(0, |guests| guests.adults);
+        for offering in candidate.offerings.iter().filter(|it| it.takes(adults, 0)) {
             if known != Some(offering.room_type) {
                 prefetch_for(self.shared.cells.row_for(offering.room_type.0, span), span);
                 known = Some(offering.room_type);

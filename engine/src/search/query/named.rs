@@ -68,13 +68,10 @@ impl Reader {
             let (hotel, entry) = hotel.as_ref()?;
             let mut candidate =
                 Candidate { entry, offerings: &hotel.offerings, distance_m: None, cheapest: None };
-            if let Some(nights) = nights {
-                candidate = match self.rank(asked, candidate, nights) {
-                    Rank::Nothing => return None,
-                    Rank::Unknown(candidate) | Rank::AtLeast(_, candidate) => candidate,
-                };
+            if let Some(Rank::Nothing) = nights.map(|it| self.rank(asked, &mut candidate, it)) {
+                return None;
             }
-            self.prefetch_for(asked.span, candidate);
+            self.prefetch_for(asked, candidate);
             Some((hotel, candidate))
         });
         let candidates: Vec<_> = candidates.collect();

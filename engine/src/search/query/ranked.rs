@@ -8,7 +8,8 @@
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;
 
-use super::{Ahead, Candidate, SearchRequest, summarise};
+use super::{Ahead, Candidate, SearchRequest};
+use crate::catalogue::{Guests, Offering};
 use crate::money::Amount;
 use crate::quote;
 use crate::search::page::Best;
@@ -24,8 +25,8 @@ impl Reader {
     pub(super) fn summaries_for(&self, asked: &SearchRequest<'_>) -> Option<NightSummaries<'_>> {
         let filters = &asked.query.filters;
         let any_offering = filters.meal_plan.is_none() && !filters.free_cancellation;
-        let covered = any_offering && summarise::covers(&asked.query.party);
-        if !covered {
+        // A summary only says whether there is one room.
+        if !any_offering || asked.rooms > 1 {
             return None;
         }
         let stay = asked.query.stay;
@@ -41,24 +42,23 @@ impl Reader {
         nights: &NightSummaries<'_>,
     ) -> Option<Best> {
         let (mut best, mut ahead) = (Best::of(asked.query), Ahead::default());
-        let (mut candidates, mut ranks) = (Vec::with_capacity(RANKED), Vec::with_capacity(RANKED));
+        let adults = asked.same?.adults;
+        let mut candidates = Vec::with_capacity(RANKED);
         for chunk in chunks {
             for (entry, offerings) in chunk.hotels() {
                 let Some(distance_m) = asked.admits(entry) else { continue };
-                if !self.is_ahead(asked, entry, &mut best) {
-                    continue;
+                if self.is_ahead(asked, entry, &mut best) {
+                    nights.prefetch(entry.hotel, adults);
+                    candidates.push(Candidate { entry, offerings, distance_m, cheapest: None });
                 }
-                let candidate = Candidate { entry, offerings, distance_m, cheapest: None };
-                match self.rank(asked, candidate, nights) {
-                    Rank::Nothing => {}
-                    Rank::Unknown(candidate) => {
-                        self.look_ahead(asked, candidate, &mut ahead, &mut best);
-                    }
-                    Rank::AtLeast(key, candidate) => {
-                        ranks.push(Reverse((key, candidate.entry.id, candidates.len())));
-                        candidates.push(candidate);
-                    }
-                }
+            }
+        }
+        let mut ranks = Vec::with_capacity(candidates.len());
+        for (at, candidate) in candidates.iter_mut().enumerate() {
+            match self.rank(asked, candidate, nights) {
+                Rank::Nothing => {}
+                Rank::Unknown => self.look_ahead(asked, *candidate, &mut ahead, &mut best),
+                Rank::AtLeast(key) => ranks.push(Reverse((key, candidate.entry.id, at))),
             }
         }
         if !nights.are_current() {
@@ -78,47 +78,55 @@ impl Reader {
         Some(best)
     }
 
+    /// Also notes the hotel's cheapest offering, if its summary knows it.
     #[inline]
-    pub(super) fn rank<'a>(
+    pub(super) fn rank(
         &self,
         asked: &SearchRequest<'_>,
-        candidate: Candidate<'a>,
+        candidate: &mut Candidate<'_>,
         nights: &NightSummaries<'_>,
-    ) -> Rank<'a> {
-        let summary = nights.get(candidate.entry.hotel, || self.summarise(asked, candidate));
-        let Some(summary) = summary else { return Rank::Unknown(candidate) };
+    ) -> Rank {
+        let Candidate { entry, offerings, .. } = *candidate;
+        let Some((guests, is_by_age)) = self.counted(asked, entry) else { return Rank::Unknown };
+        let Guests { adults, children } = guests;
+        let summary = nights.get(entry.hotel, adults, || self.summarise(asked, *candidate, adults));
+        let Some(summary) = summary else { return Rank::Unknown };
         let Some(sum) = summary.least() else { return Rank::Nothing };
-        // A summary only says whether there is one room.
-        if asked.rooms > 1 || !summary.is_sure() {
-            return Rank::Unknown(candidate);
-        }
-        let cheapest = summary.cheapest().map(|at| (at, sum));
-        // A summary is of all offerings, so it holds only if the one that it rests on can be paid.
-        let is_payable = |offering| (asked.payable)(candidate.entry, offering);
-        let holds = match cheapest.and_then(|(at, _)| candidate.offerings.get(at)) {
-            Some(offering) => is_payable(offering),
-            None => candidate.offerings.iter().all(is_payable),
+        // A summary is of all offerings for the adults. Children can only add to their prices.
+        let takes = |it: &Offering| children == 0 || it.takes(adults, children);
+        let suits = |at: &usize| {
+            offerings.get(*at).is_some_and(|it| takes(it) && (asked.payable)(entry, it))
         };
-        if !holds {
-            return Rank::Unknown(candidate);
+        let cheapest = summary.cheapest().filter(suits);
+        if cheapest.is_none() && !summary.sure().any(|at| suits(&at)) {
+            return Rank::Unknown;
         }
-        let candidate = Candidate { cheapest, ..candidate };
-        let least = if summary.adds_taxes() { asked.with_taxes(candidate.entry, sum) } else { sum };
-        match asked.least_key(&candidate, (1, least)) {
-            Some(key) => Rank::AtLeast(key, candidate),
-            None => Rank::Unknown(candidate),
+        candidate.cheapest = cheapest.filter(|_| !is_by_age).map(|at| (at, sum));
+        let least = if summary.adds_taxes() { asked.with_taxes(entry, sum) } else { sum };
+        asked.least_key(candidate, (1, least)).map_or(Rank::Unknown, Rank::AtLeast)
+    }
+
+    /// The guests of the room as a hotel counts them, and whether it may charge for the children.
+    #[inline]
+    fn counted(&self, asked: &SearchRequest<'_>, entry: &Entry) -> Option<(Guests, bool)> {
+        let one = asked.same?;
+        if one.children.is_empty() {
+            return Some((Guests { adults: one.adults, children: 0 }, false));
         }
+        let hotel = self.shared.hotels.get(entry.hotel.0)?;
+        let bands = &hotel.as_ref()?.draft.age_bands;
+        Some((bands.count(one.adults, &one.children), !bands.0.is_empty()))
     }
 }
 
 /// What the summaries say about a hotel.
-pub(super) enum Rank<'a> {
+pub(super) enum Rank {
     /// It has nothing for the stay.
     Nothing,
     /// Only its calendars tell.
-    Unknown(Candidate<'a>),
+    Unknown,
     /// It is a result, with this sort key or a greater one.
-    AtLeast(i64, Candidate<'a>),
+    AtLeast(i64),
 }
 
 impl SearchRequest<'_> {

@@ -13,34 +13,26 @@ use crate::ids::{HotelIx, RoomTypeIx};
 use crate::inventory::Cell;
 use crate::limits::MAX_STAY_MAX;
 use crate::money::Amount;
-use crate::party::Party;
 use crate::rates::RateWord;
 use crate::search::summary::{Offered, Summary};
 use crate::state::Reader;
 use crate::stay::{self, RoomRequest, Run, Stay};
 
-/// The adults in the room that summaries are made for: most searches are for two.
-const ADULTS: u8 = 2;
-
-/// Whether the summaries say something about rooms for this party.
-pub(super) fn covers(party: &Party) -> bool {
-    party.same_guests().is_some_and(|guests| guests.adults == ADULTS && guests.children.is_empty())
-}
-
 impl Reader {
-    /// The summaries of a hotel's nights, from the current cells and rate words.
+    /// The summaries of a hotel's nights for so many adults, from the current cells and rate words.
     pub(super) fn summarise(
         &self,
         asked: &SearchRequest<'_>,
         candidate: Candidate<'_>,
+        adults: u8,
     ) -> Few<Summary, 8> {
         let Candidate { entry, offerings, .. } = candidate;
         let nights = usize::from(asked.query.stay.nights());
         let mut summaries: Few<Summary, 8> = std::iter::repeat_n(Summary::EMPTY, nights).collect();
         let mut rooms: (Option<RoomTypeIx>, Few<bool, 8>) = (None, Few::default());
-        self.prefetch_for(asked.span, candidate);
+        self.prefetch_for(asked, candidate);
         for (at, offering) in offerings.iter().enumerate() {
-            if !offering.takes(ADULTS, 0) {
+            if !offering.takes(adults, 0) {
                 continue;
             }
             // Offerings are sorted by room type, so its cells are read once.
@@ -56,7 +48,8 @@ impl Reader {
             for ((summary, night), has_rooms) in summaries.iter_mut().zip(nights).zip(&rooms.1) {
                 let (Some(word), Some(next)) = (words.next(), words.peek()) else { break };
                 if *has_rooms
-                    && let Some(price) = self.list_price(entry.hotel, offering, night, word)
+                    && let Some(price) =
+                        self.list_price((entry.hotel, offering), adults, night, word)
                 {
                     let is_free = !next.closed_to_departure() && is_free(offering, word);
                     let tax_inclusive = offering.tax_inclusive;
@@ -80,8 +73,8 @@ impl Reader {
     /// The listed price of a night, if it can be part of a stay.
     fn list_price(
         &self,
-        hotel: HotelIx,
-        offering: &Offering,
+        (hotel, offering): (HotelIx, &Offering),
+        adults: u8,
         night: Night,
         word: RateWord,
     ) -> Option<Amount> {
@@ -90,8 +83,7 @@ impl Reader {
             return Some(listed);
         }
         let stay = Stay { check_in: night, check_out: night.plus(1) };
-        let asked =
-            RoomRequest { stay, adults: ADULTS, children: &[], discount: None, quoted: None };
+        let asked = RoomRequest { stay, adults, children: &[], discount: None, quoted: None };
         stay::list_sum(&self.shared, &*self.hotel(hotel)?, offering.rate_plan, asked)
     }
 }

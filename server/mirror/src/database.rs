@@ -4,6 +4,7 @@
 //! **Invariant:** dropping it closes the socket, which rolls back and releases the lock.
 
 mod connect;
+mod fill;
 mod lock;
 mod past;
 mod write;
@@ -11,6 +12,7 @@ mod write;
 use tokio::task::JoinSet;
 use tokio_postgres::Client;
 
+pub use self::fill::FILLING;
 use crate::error::within;
 use crate::limits::{BATCH_WAIT_MAX, LOOK_EVERY, QUERY_WAIT_MAX};
 use crate::rows::{Days, STATE};

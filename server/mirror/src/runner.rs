@@ -178,7 +178,7 @@ impl Runner<'_> {
     }
 
     async fn write(&mut self, batch: Batch) -> Result<(), Error> {
-        self.database.partition(&batch.rows.days).await?;
+        self.database.partition("", &batch.rows.days).await?;
         self.database.run("BEGIN").await?;
         let first_night = self.stored.progress.first_night;
         self.database.merge(batch.rows, first_night).await?;

@@ -1,6 +1,8 @@
-//! Copies a new snapshot into the staging tables, for a resynchronisation or a verification.
+//! Copies all rows to PostgreSQL, for a resynchronisation or a verification.
 //!
-//! **Invariant:** the rows are read from a file, so a slow database keeps nothing else waiting.
+//! Holds and bookings are those of a new snapshot. The other rows come from the state, so they need no
+//! memory, and may be newer as those of a batch may. **Invariant:** a slow database keeps nothing
+//! else waiting.
 
 use holdfast_engine::ids::{HotelIx, RatePlanIx, RoomTypeIx};
 use holdfast_engine::{Night, Reader};
@@ -11,7 +13,7 @@ use holdfast_replication::{Node, ScanError, Scanned};
 use tokio::sync::mpsc;
 
 use crate::Error;
-use crate::database::Database;
+use crate::database::{Database, FILLING};
 use crate::limits::CHUNK_BYTES;
 use crate::rows::{Days, HoldRow, Rows};
 use crate::table::Action;
@@ -29,30 +31,50 @@ pub enum Nights {
     Remembered,
 }
 
-/// Returns the snapshot's first night, and the days that need partitions.
-pub async fn stage(
+/// Where the rows go.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Target {
+    Staging,
+    /// The tables themselves, which [`Database::begin_fill`] has prepared.
+    Empty,
+}
+
+/// Returns the engine's first night afterwards, and the days that need partitions.
+pub async fn copy(
     node: &Node,
     index: u64,
     nights: Nights,
-    database: &Database,
+    target: Target,
+    database: &mut Database,
 ) -> Result<(Night, Days), Error> {
-    let node = node.clone();
     let (full, mut chunks) = mpsc::channel(1);
-    let rows = Rows::new(database.version);
-    let scan = move || Chunks { rows, nights, full }.scan(&node, index);
+    let (rows, source) = (Rows::new(database.version), node.clone());
+    let scan = move || Chunks { rows, nights, full }.scan(&source, index);
     let scan = tokio::task::spawn_blocking(scan);
+    let mut days = Days::new();
     while let Some(rows) = database.alive_during(chunks.recv()).await? {
-        for ((action, _), (table, bytes)) in rows.parts {
+        if target == Target::Empty {
+            database.partition(FILLING, &rows.days).await?;
+        }
+        days = rows.days;
+        for ((action, name), (table, bytes)) in rows.parts {
+            let prefix = match target {
+                Target::Staging => "stage_",
+                Target::Empty if days.contains_key(name) => FILLING,
+                Target::Empty => "",
+            };
             if action != Action::Delete {
-                database.copy("stage_", &table, action, bytes).await?;
+                database.copy(prefix, &table, action, bytes).await?;
             }
         }
     }
-    let (first_night, days) = scan.await??;
-    for table in database.state() {
+    scan.await??;
+    for table in database.state().iter().filter(|_| target == Target::Staging) {
         let key = table.first(table.key, "#");
         database.run(&format!("ANALYZE stage_{} ({key})", table.name)).await?;
     }
+    // Only now: a night that was retired meanwhile may lack rows, which must not be deleted.
+    let (first_night, _) = node.reader().window().unwrap_or_default();
     database.run(&format!("SET holdfast.first_night = '{first_night}'")).await?;
     Ok((first_night, days))
 }
@@ -64,38 +86,31 @@ struct Chunks {
 }
 
 impl Chunks {
-    fn scan(mut self, node: &Node, index: u64) -> Result<(Night, Days), Error> {
-        // Stays need only ids from it, and those never change.
-        let live = node.reader();
-        let state = node.snapshots().scan(index, |record| {
+    fn scan(mut self, node: &Node, index: u64) -> Result<(), Error> {
+        let state = node.reader();
+        node.snapshots().scan(index, |record| {
             match record {
                 Scanned::Hold(it) => {
-                    self.rows.hold(Action::Insert, it.terms.id, &HoldRow::of(live, it));
+                    self.rows.hold(Action::Insert, it.terms.id, &HoldRow::of(state, it));
                 }
                 Scanned::Booking(it) => {
-                    let updated = late_steps::updated(live, it);
-                    self.rows.booking(Action::Insert, live, updated.as_ref().unwrap_or(it));
+                    let updated = late_steps::updated(state, it);
+                    self.rows.booking(Action::Insert, state, updated.as_ref().unwrap_or(it));
                 }
             }
             self.send_from(CHUNK_BYTES)
         })?;
-        let (first_night, end) = state.window().unwrap_or_default();
-        self.catalogue(&state, first_night, end)?;
-        for id in ids_of::<User>(&state, None) {
-            self.rows.user(&state, id)?;
+        self.catalogue(state)?;
+        for id in ids_of::<User>(state, None) {
+            self.rows.user(state, id)?;
             self.send_from(CHUNK_BYTES)?;
         }
-        self.rows.imports(&state, 0)?;
-        self.send_from(0)?;
-        Ok((first_night, self.rows.days))
+        self.rows.imports(state, 0)?;
+        Ok(self.send_from(0)?)
     }
 
-    fn catalogue(
-        &mut self,
-        state: &Reader,
-        first_night: Night,
-        end: Night,
-    ) -> Result<(), ScanError> {
+    fn catalogue(&mut self, state: &Reader) -> Result<(), ScanError> {
+        let (first_night, end) = state.window().unwrap_or_default();
         for hotel in (0..).map_while(|at| state.hotel(HotelIx(at))) {
             self.rows.hotel(Action::Insert, &hotel);
             self.send_from(CHUNK_BYTES)?;
@@ -117,12 +132,13 @@ impl Chunks {
         Ok(())
     }
 
-    /// Passes the rows on if they have at least this many bytes.
+    /// Passes the rows on if they have at least this many bytes, with the days of all rows so far.
     fn send_from(&mut self, bytes: usize) -> Result<(), ScanError> {
         if self.rows.bytes() < bytes {
             return Ok(());
         }
-        let chunk = Rows { parts: std::mem::take(&mut self.rows.parts), ..Rows::default() };
+        let (parts, days) = (std::mem::take(&mut self.rows.parts), self.rows.days.clone());
+        let chunk = Rows { parts, days, ..Rows::default() };
         self.full.blocking_send(chunk).map_err(|_| ScanError::Stopped)
     }
 }

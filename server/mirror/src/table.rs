@@ -146,17 +146,20 @@ impl Table {
         let Self { name, current, .. } = self;
         let all = self.all("#");
         let same_key = self.matches(self.key);
-        let set = self.values("# = s.#");
-        let old = self.values("t.#");
-        let new = self.values("s.#");
+        let (key, set) = (self.first(self.key, "coalesce(s.#, t.#) AS #"), self.values("# = s.#"));
+        let (old, new) = (self.values("t.#"), self.values("s.#"));
+        let (is_gone, is_new) = (self.first(1, "s.# IS NULL"), self.first(1, "t.# IS NULL"));
+        // One pass over both tables finds them. Usually they are few.
         format!(
-            "DELETE FROM {name} t
-             WHERE ({current}) AND NOT EXISTS (SELECT FROM stage_{name} s WHERE {same_key});
-             UPDATE {name} t SET {set} FROM stage_{name} s
-             WHERE {same_key} AND ({old}) IS DISTINCT FROM ({new});
-             INSERT INTO {name} ({all}) SELECT * FROM stage_{name} s
-             WHERE NOT EXISTS (SELECT FROM {name} t WHERE {same_key});
-             TRUNCATE stage_{name}"
+            "CREATE TEMPORARY TABLE differing AS SELECT {key}, {new}, {is_gone} AS is_gone, {is_new} AS is_new
+             FROM stage_{name} s FULL JOIN {name} t ON {same_key}
+             WHERE CASE WHEN {is_gone} THEN {current} ELSE {is_new} OR ({old}) IS DISTINCT FROM ({new}) END;
+             TRUNCATE stage_{name};
+             ANALYZE differing;
+             DELETE FROM {name} t USING differing s WHERE is_gone AND {same_key};
+             UPDATE {name} t SET {set} FROM differing s WHERE NOT (is_gone OR is_new) AND {same_key};
+             INSERT INTO {name} ({all}) SELECT {all} FROM differing WHERE is_new;
+             DROP TABLE differing"
         )
     }
 }

@@ -13,8 +13,9 @@ use crate::database::Database;
 use crate::error::within;
 use crate::limits::{DIFFERENCES_NAMED_MAX, RESYNC_WAIT_MAX};
 use crate::position::{Progress, Stored};
+use crate::snapshot::{self, Nights, Target};
 use crate::table::Table;
-use crate::{Error, Mirror, snapshot};
+use crate::{Error, Mirror};
 
 /// The data of `holdfast admin mirror verify`.
 #[derive(Debug, Clone, Serialize, Deserialize)]
@@ -54,7 +55,7 @@ impl Mirror {
     pub async fn verify(self: &Arc<Self>) -> Result<Verified, Error> {
         let _alone = self.verifying.try_lock().map_err(|_| Error::Verifying)?;
         within(RESYNC_WAIT_MAX, async {
-            let database = self.connect_for_operator().await?;
+            let mut database = self.connect_for_operator().await?;
             database.create_temporary("stage_").await?;
             database.create_temporary("moved_").await?;
             // First the backlog, so that few rows change between the snapshot and the look.
@@ -62,8 +63,10 @@ impl Mirror {
             let index = snapshot::take(&self.node).await?;
             self.wait_for_runner(&database, index).await?;
             database.run("BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT").await?;
+            snapshot::copy(&self.node, index, Nights::Current, Target::Staging, &mut database)
+                .await?;
+            // Afterwards, because the staged rows may be newer than the snapshot too.
             self.stage_moved(&database, index).await?;
-            snapshot::stage(&self.node, index, snapshot::Nights::Current, &database).await?;
             database.run("SET LOCAL enable_nestloop = off").await?;
             let mut verified = Verified { ok: true, index, tables: vec![], differences: vec![] };
             for table in database.state() {

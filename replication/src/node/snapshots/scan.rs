@@ -5,9 +5,9 @@
 use std::io::BufReader;
 
 use holdfast_engine::booking::Booking;
+use holdfast_engine::codec;
 use holdfast_engine::hold::Hold;
-use holdfast_engine::state::{Decoded, LoadError, Part, Sales};
-use holdfast_engine::{Reader, State, codec};
+use holdfast_engine::state::{Part, Sales};
 use holdfast_snapshot::ReadError;
 
 use super::SnapshotTaker;
@@ -30,8 +30,6 @@ pub enum ScanError {
     #[error(transparent)]
     Record(#[from] codec::Error),
     #[error(transparent)]
-    Load(#[from] LoadError),
-    #[error(transparent)]
     Archive(#[from] ArchiveError),
     /// For the visitor to return.
     #[error("the snapshot is no longer needed")]
@@ -39,16 +37,14 @@ pub enum ScanError {
 }
 
 impl SnapshotTaker {
-    /// Visits every hold and booking of the snapshot that was just taken as of `index`. Returns a
-    /// state that has only its catalogue, calendars and registry. Blocks.
+    /// Visits every hold and booking of the snapshot that was just taken as of `index`. Blocks.
     pub fn scan(
         &self,
         index: u64,
         mut visit: impl FnMut(Scanned<'_>) -> Result<(), ScanError>,
-    ) -> Result<Reader, ScanError> {
+    ) -> Result<(), ScanError> {
         let file = FILES.open(&self.path_of(index)).map_err(ReadError::Io)?;
         let mut file = holdfast_snapshot::Reader::open(BufReader::new(file))?;
-        let mut state = State::load();
         while let Some(block) = file.next_block()? {
             match block.part {
                 Part::Holds => each(&block.bytes, |hold| visit(Scanned::Hold(hold)))?,
@@ -57,25 +53,12 @@ impl SnapshotTaker {
                     hold.iter().try_for_each(|hold| visit(Scanned::Hold(hold)))?;
                     visit(Scanned::Booking(booking))
                 })?,
-                Part::Head
-                | Part::Versions
-                | Part::Partners
-                | Part::Hotels
-                | Part::RoomTypes
-                | Part::RatePlans
-                | Part::Cells
-                | Part::Rates
-                | Part::Registry
-                | Part::OutOfOrder
-                | Part::PastNights
-                | Part::ArchivedUntil => state.put(Decoded::of(block.part, block.bytes)?)?,
                 _ => {}
             }
         }
         self.archive.for_each(index, |kept| {
             kept.booking()?.iter().try_for_each(|it| visit(Scanned::Booking(it)))
-        })?;
-        Ok(state.finish()?.1)
+        })
     }
 }
 

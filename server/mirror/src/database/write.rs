@@ -39,16 +39,18 @@ impl Database {
         Ok(())
     }
 
-    /// Makes the partitions for these days, and some ahead.
-    pub async fn partition(&mut self, days: &Days) -> Result<(), Error> {
+    /// Makes the partitions for these days, and some ahead, below the tables with this prefix.
+    pub async fn partition(&mut self, prefix: &str, days: &Days) -> Result<(), Error> {
         for (name, &(table, first, last)) in days {
             let known = self.partitioned.get(name).map(|&(_, from, to)| (from, to));
             let (from, to) = known.map_or((first, last), |it| (first.min(it.0), last.max(it.1)));
             if known != Some((from, to)) {
                 let ahead = to.plus(PARTITION_DAYS_AHEAD);
                 let fill = table.fillfactor;
-                self.run(&format!("SELECT make_partitions('{name}', '{from}', '{ahead}', {fill})"))
-                    .await?;
+                self.run(&format!(
+                    "SELECT make_partitions('{prefix}{name}', '{from}', '{ahead}', {fill})"
+                ))
+                .await?;
                 self.partitioned.insert(name, (table, from, to));
             }
         }

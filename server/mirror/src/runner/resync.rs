@@ -13,9 +13,10 @@ use holdfast_replication::SubmitError;
 use holdfast_replication::feed::{Position, Wanted};
 
 use super::Runner;
+use crate::Error;
 use crate::limits::{FEED_SHORT_MS, RESYNC_RETRY_MAX};
 use crate::position::Progress;
-use crate::{Error, snapshot};
+use crate::snapshot::{self, Nights, Target, copy};
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Reason {
@@ -65,17 +66,11 @@ impl Runner<'_> {
         *self.mirror.running.lock() = Some(written);
 
         let index = self.database.alive_during(snapshot::take(node)).await??;
-        let (first_night, days) =
-            snapshot::stage(node, index, snapshot::Nights::Remembered, &self.database).await?;
-        self.database.partition(&days).await?;
-        self.database.run("BEGIN; SET LOCAL enable_nestloop = off").await?;
-        if reason != Reason::Diverged {
-            self.database.end_forgotten_holds().await?;
-        }
-        for table in self.database.state() {
-            self.database.check_types(&table).await?;
-            self.database.run(&table.replace()).await?;
-        }
+        let first_night = if self.database.is_empty().await? {
+            self.fill(index).await?
+        } else {
+            self.replace(index, reason).await?
+        };
         self.database.drop_lost_revisions().await?;
         self.database.close_nights(Night::default(), first_night).await?;
         let end = Position::after_entry(index);
@@ -100,6 +95,37 @@ impl Runner<'_> {
         metrics::counter!("holdfast_mirror_resyncs_total").increment(1);
         tracing::info!(index, "the mirror is resynchronised");
         Ok(())
+    }
+
+    /// Begins the transaction, and writes the rows into empty tables. Returns the first night.
+    async fn fill(&mut self, index: u64) -> Result<Night, Error> {
+        let database = &mut self.database;
+        database.run("BEGIN; SET LOCAL enable_nestloop = off").await?;
+        for table in database.state() {
+            database.check_types(&table).await?;
+        }
+        database.begin_fill().await?;
+        let copied = copy(&self.mirror.node, index, Nights::Remembered, Target::Empty, database);
+        let (first_night, _) = copied.await?;
+        database.end_fill().await?;
+        Ok(first_night)
+    }
+
+    /// The same for tables that have rows.
+    async fn replace(&mut self, index: u64, reason: Reason) -> Result<Night, Error> {
+        let database = &mut self.database;
+        let staged = copy(&self.mirror.node, index, Nights::Remembered, Target::Staging, database);
+        let (first_night, days) = staged.await?;
+        database.partition("", &days).await?;
+        database.run("BEGIN; SET LOCAL enable_nestloop = off").await?;
+        if reason != Reason::Diverged {
+            database.end_forgotten_holds().await?;
+        }
+        for table in database.state() {
+            database.check_types(&table).await?;
+            database.run(&table.replace()).await?;
+        }
+        Ok(first_night)
     }
 
     /// Whether the last change that was written is one of this log, as far as the feed can tell.

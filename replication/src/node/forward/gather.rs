@@ -1,29 +1,38 @@
 //! Gathers single commands on a follower, so that those that arrive together share one call to the
 //! leader.
 //!
-//! The first command starts a task, and others join it until that task runs. **Invariant:** no
-//! command waits for a timer, or for the answer to another call.
+//! A call leaves when a thread with a command in it has run its other ready tasks, as an entry does
+//! on the leader. **Invariant:** no command waits for a timer, for another thread, or for the answer
+//! to another call.
 
 use std::sync::Arc;
+use std::thread::{self, ThreadId};
 
 use holdfast_engine::Ticket;
 use parking_lot::Mutex;
-use tokio::sync::{OwnedSemaphorePermit, mpsc, oneshot};
+use tokio::sync::{OwnedSemaphorePermit, oneshot};
 
 use super::{BUSY, Forwarder, GIVEN_UP};
 use crate::limits::{ENTRY_BYTES_SOFT_MAX, MANY_COMMANDS_MAX};
 use crate::payload::Part;
+use crate::runtime;
 use crate::share::Place;
 use crate::submit::{Answer, Applied, Deadline, Pending, Submission};
 
-/// The newest call, which commands may still be able to join.
+/// The next call.
 #[derive(Default)]
-pub(crate) struct Gathering(Mutex<Option<Call>>);
+pub(crate) struct Gathering(Mutex<Call>);
 
+#[derive(Default)]
 struct Call {
-    commands: mpsc::Sender<Gathered>,
+    commands: Vec<Gathered>,
     bytes: usize,
+    /// The threads that have a [`Departure`].
+    threads: Vec<ThreadId>,
 }
+
+/// Sends the next call when it is dropped, so that it cannot get lost.
+struct Departure(Arc<Forwarder>, ThreadId);
 
 /// A command, and what is released with its outcome.
 struct Gathered {
@@ -32,28 +41,32 @@ struct Gathered {
     owed: (Option<Ticket>, Place, OwnedSemaphorePermit),
 }
 
-impl Gathering {
-    /// Adds a command to the newest call. If that has left or is full, the command begins another
-    /// one, which is returned and must be sent.
-    fn join(&self, mut command: Gathered) -> Option<mpsc::Receiver<Gathered>> {
+impl Call {
+    /// Adds a command. Returns the earlier ones if it does not fit beside them.
+    fn join(&mut self, command: Gathered) -> Vec<Gathered> {
         let bytes = command.encoded.len();
-        let mut newest = self.0.lock();
-        if let Some(call) = newest.as_mut()
-            && call.bytes + bytes <= ENTRY_BYTES_SOFT_MAX
-        {
-            match call.commands.try_send(command) {
-                Ok(()) => {
-                    call.bytes += bytes;
-                    return None;
-                }
-                Err(refused) => command = refused.into_inner(),
-            }
-        }
-        let (commands, gathered) = mpsc::channel(MANY_COMMANDS_MAX);
-        // A new channel is open and has room.
-        drop(commands.try_send(command));
-        *newest = Some(Call { commands, bytes });
-        Some(gathered)
+        let fits =
+            self.commands.len() < MANY_COMMANDS_MAX && self.bytes + bytes <= ENTRY_BYTES_SOFT_MAX;
+        let full = if fits { Vec::new() } else { self.take() };
+        self.commands.push(command);
+        self.bytes += bytes;
+        full
+    }
+
+    fn take(&mut self) -> Vec<Gathered> {
+        self.bytes = 0;
+        std::mem::take(&mut self.commands)
+    }
+}
+
+impl Drop for Departure {
+    fn drop(&mut self) {
+        let Self(forwarder, thread) = self;
+        let mut call = forwarder.gathering.0.lock();
+        call.threads.retain(|other| other != thread);
+        let commands = call.take();
+        drop(call);
+        forwarder.start_call(commands);
     }
 }
 
@@ -66,20 +79,28 @@ impl Forwarder {
         };
         let (answer, pending) = oneshot::channel();
         let command = Gathered { encoded: part.versioned(), answer, owed: (ticket, place, slot) };
-        if let Some(gathered) = self.gathering.join(command) {
-            self.runtime.spawn(self.clone().send_gathered(gathered));
+        let thread = thread::current().id();
+        let mut call = self.gathering.0.lock();
+        let full = call.join(command);
+        let is_first = !call.threads.contains(&thread);
+        call.threads.extend(is_first.then_some(thread));
+        drop(call);
+        self.start_call(full);
+        if is_first {
+            runtime::drop_after_ready_tasks(Departure(self.clone(), thread));
         }
         Pending::queued(pending, Deadline::from_now(self.replica.time.clone()))
     }
 
-    async fn send_gathered(self: Arc<Self>, mut gathered: mpsc::Receiver<Gathered>) {
-        gathered.close();
-        let mut commands = Vec::new();
-        let mut waiters = Vec::new();
-        while let Some(Gathered { encoded, answer, owed }) = gathered.recv().await {
-            commands.push(encoded);
-            waiters.push((answer, owed));
+    fn start_call(self: &Arc<Self>, gathered: Vec<Gathered>) {
+        if !gathered.is_empty() {
+            self.runtime.spawn(self.clone().send_gathered(gathered));
         }
+    }
+
+    async fn send_gathered(self: Arc<Self>, gathered: Vec<Gathered>) {
+        let (commands, waiters): (_, Vec<_>) =
+            gathered.into_iter().map(|it| (it.encoded, (it.answer, it.owed))).unzip();
         let forwarded = self.forward(commands).await;
         let mut forwarded = forwarded.map(|(place, outcomes)| (place, outcomes.into_iter()));
         for ((answer, owed), offset) in waiters.into_iter().zip(0_u32..) {
@@ -120,15 +141,12 @@ mod tests {
 
     #[test]
     fn commands_share_a_call_until_it_leaves_or_is_full() {
-        let gathering = Gathering::default();
-        let mut first = gathering.join(command(1)).expect("the first call");
-        assert!(gathering.join(command(1)).is_none());
-        first.close();
-        let second = gathering.join(command(1)).expect("the first call has left");
-        assert!((1..MANY_COMMANDS_MAX).all(|_| gathering.join(command(1)).is_none()));
-        let third = gathering.join(command(1)).expect("too many commands");
-        let fourth = gathering.join(command(ENTRY_BYTES_SOFT_MAX)).expect("too many bytes");
-        let lengths = [first, second, third, fourth].map(|call| call.len());
-        assert_eq!(lengths, [2, MANY_COMMANDS_MAX, 1, 1]);
+        let mut call = Call::default();
+        assert!(call.join(command(1)).is_empty() && call.join(command(1)).is_empty());
+        assert_eq!(call.take().len(), 2);
+        assert!((0..MANY_COMMANDS_MAX).all(|_| call.join(command(1)).is_empty()));
+        assert_eq!(call.join(command(1)).len(), MANY_COMMANDS_MAX, "too many commands");
+        assert_eq!(call.join(command(ENTRY_BYTES_SOFT_MAX)).len(), 1, "too many bytes");
+        assert_eq!(call.take().len(), 1);
     }
 }

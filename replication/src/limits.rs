@@ -76,6 +76,12 @@ pub const SNAPSHOT_HELD_MAX: Duration = Duration::from_secs(3_600);
 pub const SNAPSHOT_SYNC_BYTES: u64 = 32 * 1024 * 1024;
 /// How often a node checks whether a snapshot is due; also the shortest pause between two.
 pub const SNAPSHOT_LOOK_EVERY: Duration = Duration::from_secs(60);
+/// How often the writer of a snapshot checks whether the node is busy.
+pub const SNAPSHOT_LOAD_LOOK_EVERY: Duration = Duration::from_millis(50);
+/// On a busy node, it works for this long at a time.
+pub const SNAPSHOT_STEP: Duration = Duration::from_millis(2);
+/// It then rests so many times as long as it has worked.
+pub const SNAPSHOT_REST: u32 = 4;
 
 /// Fastest correction of log time towards the wall clock, in parts per million of elapsed time.
 pub const SLEW_PPM_MAX: u64 = 500;

@@ -12,6 +12,7 @@ mod damage;
 pub(crate) mod head;
 pub(crate) mod incoming;
 mod install;
+mod pace;
 mod segments;
 mod sending;
 
@@ -246,7 +247,9 @@ impl Snapshots {
         let (cluster, group) = (self.cluster, self.group);
         let meta = Head { cluster, group, last, roster: &roster, at_ms }.encode();
         let meta = Meta { segments, is_next_format: rules.is_next_format(), ..meta };
-        let (kept, summary) = self.shelf.put(&meta, capture, |file| {
+        let mut pace = pace::Pace::begin();
+        let pause = |bytes| pace.after_record(bytes);
+        let (kept, summary) = self.shelf.put_slowly(&meta, capture, pause, |file| {
             let mut found = ArchiveSegment::total(&meta.segments);
             archive.in_order(in_segments, last.index, |kept| {
                 found.add(kept.record);

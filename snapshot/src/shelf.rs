@@ -115,9 +115,20 @@ impl Shelf {
         capture: Capture,
         rest: impl FnOnce(&mut Writer<SyncedFile>) -> Result<(), WriteError>,
     ) -> Result<(Kept, Summary), WriteError> {
+        self.put_slowly(meta, capture, drop, rest)
+    }
+
+    /// The same, and calls `pause` with the length of each record of the capture.
+    pub fn put_slowly(
+        &self,
+        meta: &Meta,
+        capture: Capture,
+        pause: impl FnMut(usize),
+        rest: impl FnOnce(&mut Writer<SyncedFile>) -> Result<(), WriteError>,
+    ) -> Result<(Kept, Summary), WriteError> {
         let path = self.path_of(meta.index);
         let file = SyncedFile::create(self.files, &path)?;
-        let (file, summary) = Writer::capture(file, meta, capture, rest)?;
+        let (file, summary) = Writer::capture_slowly(file, meta, capture, pause, rest)?;
         file.commit()?;
         Ok((Kept { index: meta.index, path }, summary))
     }

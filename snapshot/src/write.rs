@@ -90,12 +90,22 @@ impl<W: Write> Writer<W> {
         capture: Capture,
         rest: impl FnOnce(&mut Self) -> Result<(), WriteError>,
     ) -> Result<(W, Summary), WriteError> {
+        Self::capture_slowly(out, meta, capture, drop, rest)
+    }
+
+    pub(crate) fn capture_slowly(
+        out: W,
+        meta: &Meta,
+        capture: Capture,
+        mut pause: impl FnMut(usize),
+        rest: impl FnOnce(&mut Self) -> Result<(), WriteError>,
+    ) -> Result<(W, Summary), WriteError> {
         let (index, found) = (meta.index, capture.index());
         if index != found {
             return Err(WriteError::AnotherIndex { index, found });
         }
         let mut writer = Self::begin(out, meta)?;
-        capture.write(|part, record| writer.put(part, record))?;
+        capture.write(|part, record| writer.put(part, record).inspect(|()| pause(record.len())))?;
         rest(&mut writer)?;
         writer.finish()
     }

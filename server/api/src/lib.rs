@@ -13,7 +13,6 @@ pub mod ops;
 use std::sync::LazyLock;
 
 use axum::Router;
-use holdfast_api_hot::ari;
 use holdfast_http::pages::Site;
 use holdfast_http::query::known::Known;
 use holdfast_http::routes::{self, Api, Routes};
@@ -37,8 +36,8 @@ pub fn prepare() {
 
 fn all() -> OpenApiRouter<AppState> {
     OpenApiRouter::with_openapi(docs::Base::openapi())
+        .merge(holdfast_api_hot::router())
         .merge(handlers::router())
-        .merge(ari::router())
 }
 
 /// The description of all operations.
@@ -57,8 +56,7 @@ pub fn with_pages(state: AppState, site: Option<Site>) -> Routes {
     let clock = state.clone();
     let router =
         router.merge(docs::router(move || clock.now_ms())).merge(handlers::photos::files::router());
-    let api = Api { router, parameters, direct_handler: holdfast_api_hot::direct_handler };
-    routes::public(state, api, site)
+    routes::public(state, Api { router, parameters }, site)
 }
 
 #[cfg(test)]

@@ -1,29 +1,19 @@
 //! Rules for browsers: other origins by configuration, and the page at `/docs` by the hashes of its
 //! own scripts.
-//!
-//! It also owns the compression of replies.
 
-use std::convert::Infallible;
-use std::future::ready;
 use std::sync::Arc;
 
 use axum::Router;
-use axum::body::Body;
-use axum::extract::Request;
-use axum::response::Response;
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use http::{HeaderName, HeaderValue, Method, header};
 use sha2::{Digest, Sha256};
-use tower::{Layer, ServiceExt, service_fn};
-use tower_http::CompressionLevel;
-use tower_http::compression::{CompressionLayer, Predicate};
 use tower_http::cors::{AllowHeaders, AllowOrigin, CorsLayer};
 
 use super::middleware::{ENGINE_AGE, ENGINE_INDEX};
 use super::trace::TRACEPARENT;
 use crate::idempotency::REPLAYED;
-use crate::limits::{COMPRESSED_FROM_BYTES, CORS_REMEMBERED};
+use crate::limits::CORS_REMEMBERED;
 use crate::prefer::PREFERENCE_APPLIED;
 
 /// Origins whose pages may call the API.
@@ -85,52 +75,6 @@ fn origin(text: &str) -> Option<HeaderValue> {
     (plain && named).then(|| HeaderValue::from_str(text).ok()).flatten()
 }
 
-/// Compresses a reply that is worth it, if its client accepts one of our codings.
-pub async fn compressed(accepted: &[HeaderValue], mut response: Response) -> Response {
-    if !Worthwhile.should_compress(&response) {
-        return response;
-    }
-    if accepted.is_empty() {
-        response.headers_mut().append(header::VARY, header::ACCEPT_ENCODING.into());
-        return response;
-    }
-    // Boxed, because it is large and most replies are short.
-    Box::pin(compress(accepted, response)).await
-}
-
-async fn compress(accepted: &[HeaderValue], response: Response) -> Response {
-    let mut request = Request::new(Body::empty());
-    for codings in accepted {
-        request.headers_mut().append(header::ACCEPT_ENCODING, codings.clone());
-    }
-    let layer =
-        CompressionLayer::new().quality(CompressionLevel::Fastest).compress_when(Worthwhile);
-    let mut response = Some(response);
-    let service = layer.layer(service_fn(move |_: Request| {
-        // Called once.
-        ready(Ok::<_, Infallible>(response.take().unwrap_or_default()))
-    }));
-    let Ok(compressed) = service.oneshot(request).await;
-    compressed.map(Body::new)
-}
-
-/// JSON and pages above a minimum size. Never streams, whose lines must be sent immediately.
-#[derive(Debug, Clone, Copy)]
-struct Worthwhile;
-
-impl Predicate for Worthwhile {
-    fn should_compress<B: http_body::Body>(&self, response: &http::Response<B>) -> bool {
-        let of_type = |value: &HeaderValue| {
-            let known: [&[u8]; 3] =
-                [b"application/json", b"application/problem+json", b"text/html"];
-            known.iter().any(|known| value.as_bytes().starts_with(known))
-        };
-        let size = response.body().size_hint().exact();
-        size.is_some_and(|size| size > COMPRESSED_FROM_BYTES)
-            && response.headers().get(header::CONTENT_TYPE).is_some_and(of_type)
-    }
-}
-
 /// The headers of an embedded page: it may run its own script and style and call its own server,
 /// nothing else.
 pub fn page_headers(page: &str) -> [(HeaderName, HeaderValue); 3] {
@@ -179,26 +123,6 @@ mod tests {
             "",
         ] {
             assert!(!parsed(bad), "{bad}");
-        }
-    }
-
-    #[test]
-    fn only_large_json_and_pages_of_known_size_are_compressed() {
-        let response = |kind: &str, size: usize| {
-            let body = http_body_util::Full::new(bytes::Bytes::from(vec![b' '; size]));
-            http::Response::builder().header("content-type", kind).body(body).unwrap()
-        };
-        let bound = usize::try_from(COMPRESSED_FROM_BYTES).unwrap();
-        for (kind, size, worthwhile) in [
-            ("application/json", bound, false),
-            ("application/json", bound + 1, true),
-            ("application/problem+json", bound + 1, true),
-            ("text/html; charset=utf-8", bound + 1, true),
-            ("application/x-ndjson", bound + 1, false),
-            ("text/plain", bound + 1, false),
-        ] {
-            let found = Worthwhile.should_compress(&response(kind, size));
-            assert_eq!(found, worthwhile, "{kind} {size}");
         }
     }
 

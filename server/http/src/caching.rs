@@ -10,6 +10,7 @@ use axum::response::Response;
 use holdfast_api_types::language::Language;
 use http::{HeaderMap, HeaderName, HeaderValue, Method, StatusCode, header};
 
+use super::compression::Coding;
 use super::middleware::{ENGINE_READ, MAX_ENGINE_AGE, MIN_ENGINE_INDEX};
 use super::{etag, language};
 
@@ -33,22 +34,21 @@ impl Keep {
 }
 
 /// What a request says about the form of its reply: the versions that the client has cached, and
-/// the content codings and the language that it accepts.
+/// the content coding and the language that it accepts.
 #[derive(Debug)]
 pub struct Preferences {
     reads: bool,
     has: Vec<HeaderValue>,
-    pub codings: Vec<HeaderValue>,
+    pub coding: Coding,
     pub language: Language,
 }
 
 impl Preferences {
     pub fn of(request: &Request) -> Self {
-        let all = |name| request.headers().get_all(name).iter().cloned().collect();
         Self {
             reads: matches!(*request.method(), Method::GET | Method::HEAD),
-            has: all(header::IF_NONE_MATCH),
-            codings: all(header::ACCEPT_ENCODING),
+            has: request.headers().get_all(header::IF_NONE_MATCH).iter().cloned().collect(),
+            coding: Coding::asked(request.headers()),
             language: language::asked(request),
         }
     }
@@ -125,7 +125,7 @@ mod tests {
         Preferences {
             reads: method == Method::GET,
             has: vec![HeaderValue::from_static(has)],
-            codings: Vec::new(),
+            coding: Coding::Identity,
             language: Language::En,
         }
     }

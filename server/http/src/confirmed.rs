@@ -22,33 +22,19 @@ use super::lanes::Class;
 use super::operations::takes_file;
 use super::replayable_body::ReplayableBody;
 use crate::bulk_streams::BULK_STREAM_PATH;
-use crate::routes::DirectHandler;
 use crate::state::AppState;
 
-/// A handler, as the middleware calls it.
-pub trait Handler: Clone + Send + 'static {
-    /// The handler's own reply. Nothing of the handler runs before the future is polled.
-    fn answer(self, request: Request, state: &AppState) -> BoxFuture<'static, Response>;
-}
-
-impl Handler for Route {
-    fn answer(self, request: Request, _: &AppState) -> BoxFuture<'static, Response> {
-        Box::pin(self.oneshot(request).map(|Ok(response)| response))
-    }
-}
-
-impl Handler for DirectHandler {
-    fn answer(self, request: Request, state: &AppState) -> BoxFuture<'static, Response> {
-        self(request, state.clone())
-    }
+/// The handler's own reply. Nothing of the handler runs before the future is polled.
+pub fn answer(handler: Route, request: Request) -> BoxFuture<'static, Response> {
+    Box::pin(handler.oneshot(request).map(|Ok(response)| response))
 }
 
 /// Answers a request that [`may_change`] something, so that counts and limits see one request.
-pub async fn refusals<H: Handler>(state: AppState, request: Request, handler: H) -> Response {
+pub async fn refusals(state: AppState, request: Request, handler: Route) -> Response {
     let (head, body) = request.into_parts();
     let body = ReplayableBody::new(body);
     let first = Request::from_parts(head.clone(), Body::new(body.play()));
-    let judged = handler.clone().answer(first, &state).await;
+    let judged = answer(handler.clone(), first).await;
     if !rests_on_this_node(&judged) {
         return judged;
     }
@@ -61,8 +47,7 @@ pub async fn refusals<H: Handler>(state: AppState, request: Request, handler: H)
     };
     match again.await {
         Ok((point, body)) => {
-            let mut judged =
-                handler.answer(Request::from_parts(head, Body::new(body)), &state).await;
+            let mut judged = answer(handler, Request::from_parts(head, Body::new(body))).await;
             if rests_on_this_node(&judged)
                 && let Some(Unrendered(problem)) = judged.extensions_mut().get_mut()
             {

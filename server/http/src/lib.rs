@@ -14,6 +14,7 @@ pub mod body;
 pub mod browser;
 pub mod bulk_streams;
 pub mod caching;
+pub mod compression;
 mod confirmed;
 mod connection;
 pub mod etag;

@@ -95,8 +95,8 @@ pub const OPS_CALLS_MAX: usize = 32;
 /// Largest value in `http.timeouts`, in milliseconds.
 pub const TIMEOUT_MS_MAX: u64 = 24 * 60 * 60 * 1_000;
 
-/// Smallest reply that is compressed, in bytes.
-pub const COMPRESSED_FROM_BYTES: u64 = 1_024;
+/// Largest reply that is never compressed, in bytes. Most holds and bookings are smaller.
+pub const COMPRESSED_FROM_BYTES: u64 = 4 * 1_024;
 
 /// How long a browser may cache that an origin is allowed.
 pub const CORS_REMEMBERED: Duration = Duration::from_secs(60 * 60);

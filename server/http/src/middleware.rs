@@ -20,6 +20,8 @@ use std::time::{Duration, Instant};
 
 use axum::extract::{MatchedPath, Request};
 use axum::response::{IntoResponse, Response};
+use axum::routing::Route;
+use futures_util::FutureExt;
 use futures_util::future::BoxFuture;
 use holdfast_api_types::language::Language;
 use holdfast_api_types::message;
@@ -34,7 +36,7 @@ use tower::{Layer, Service};
 use self::freshness::fresh_enough;
 use super::arrival::Arrival;
 use super::caching::{self, Preferences};
-use super::confirmed::{self, Handler};
+use super::compression::{self, Coding};
 use super::connection::Answering;
 use super::lanes::Class;
 use super::observed::Observed;
@@ -43,7 +45,7 @@ use super::pages::{self, Refusal, Rendered};
 use super::query::known::Known;
 use super::rate::{RateHeaders, Who};
 use super::trace::{TRACEPARENT, Trace};
-use super::{browser, etag, head, language, origin};
+use super::{confirmed, etag, head, language, origin};
 use crate::auth::extract;
 use crate::idempotency::REPLAYED;
 use crate::limits::{FILE_REQUEST_TIMEOUT, REQUEST_TIMEOUT};
@@ -83,9 +85,9 @@ struct Inner {
 
 /// A handler inside the middleware.
 #[derive(Clone)]
-pub struct MiddlewareService<H> {
+pub struct MiddlewareService {
     middleware: Middleware,
-    handler: H,
+    handler: Route,
 }
 
 impl Middleware {
@@ -100,33 +102,28 @@ impl Middleware {
         let in_cluster = state.node().in_cluster();
         Self(Arc::new(Inner { state, operations, known, refusal, in_cluster }))
     }
-
-    /// Answers a request with this handler.
-    pub fn answer<H: Handler>(&self, request: Request, handler: H) -> Answering {
-        Box::pin(Arc::clone(&self.0).answer(request, handler))
-    }
 }
 
-impl<H> Layer<H> for Middleware {
-    type Service = MiddlewareService<H>;
+impl Layer<Route> for Middleware {
+    type Service = MiddlewareService;
 
-    fn layer(&self, handler: H) -> MiddlewareService<H> {
+    fn layer(&self, handler: Route) -> MiddlewareService {
         MiddlewareService { middleware: self.clone(), handler }
     }
 }
 
-impl<H: Handler> Service<Request> for MiddlewareService<H> {
+impl Service<Request> for MiddlewareService {
     type Response = Response;
     type Error = Infallible;
     type Future = Answering;
 
-    /// Always: `Handler::answer` waits for the handler.
+    /// Always: `confirmed::answer` waits for the handler.
     fn poll_ready(&mut self, _: &mut Context<'_>) -> Poll<Result<(), Infallible>> {
         Poll::Ready(Ok(()))
     }
 
     fn call(&mut self, request: Request) -> Self::Future {
-        self.middleware.answer(request, self.handler.clone())
+        Box::pin(Arc::clone(&self.middleware.0).answer(request, self.handler.clone()))
     }
 }
 
@@ -153,10 +150,10 @@ struct ReplyHead {
 }
 
 impl Inner {
-    async fn answer<H: Handler>(
+    async fn answer(
         self: Arc<Self>,
         mut request: Request,
-        handler: H,
+        handler: Route,
     ) -> Result<Response, Infallible> {
         let mut context = RequestContext::of(&request, &self.operations);
         let RequestContext { operation, class, .. } = context;
@@ -184,7 +181,9 @@ impl Inner {
         let whole_as_of = self.state.node().freshness().whole_as_of();
         let (mut response, index) = match fresh {
             Err(problem) => (problem.into_response(), None),
-            Ok(index) => (self.guarded(&context, request, handler).await, Some(index)),
+            Ok(index) => {
+                (self.guarded(&context, preferences.coding, request, handler).await, Some(index))
+            }
         };
         let reply_head = ReplyHead {
             rate_headers,
@@ -203,8 +202,10 @@ impl Inner {
             response = refusal(&page.0, &page.1, problem);
         }
         let response = self.finish(response, &context.trace, reply_head);
-        let response =
-            caching::leave(&preferences, browser::compressed(&preferences.codings, response).await);
+        // Problems have their bodies only now.
+        let mut response = preferences.coding.apply(response).await;
+        compression::mark_plain(&mut response);
+        let response = caching::leave(&preferences, response);
         context.record(response.status());
         context.observed.end(response.status());
         Ok(response)
@@ -222,12 +223,14 @@ impl Inner {
         extract::admit(request, operation.name, &self.state).await
     }
 
-    /// Runs the handler in a place of its class. Its panics and timeouts become problems.
-    async fn guarded<H: Handler>(
+    /// Runs the handler in a place of its class, and compresses its reply there. Its panics and
+    /// timeouts become problems.
+    async fn guarded(
         &self,
         context: &RequestContext<'_>,
+        coding: Coding,
         request: Request,
-        handler: H,
+        handler: Route,
     ) -> Response {
         let place = match self.state.lanes.enter(context.class).await {
             Ok(place) => place,
@@ -246,10 +249,11 @@ impl Inner {
         {
             Box::pin(confirmed::refusals(self.state.clone(), request, handler))
         } else {
-            handler.answer(request, &self.state)
+            confirmed::answer(handler, request)
         };
         let answered =
             holdfast_marketplace::origin::scope(origin, context.observed.timed(answered));
+        let answered = answered.then(move |response| coding.apply(in_our_words(response)));
         let limit = match (context.operation, &context.path) {
             (Some(operation), _) => operation.timeout,
             (None, Some(path)) if pages::takes_file(path.as_str()) => FILE_REQUEST_TIMEOUT,
@@ -257,7 +261,7 @@ impl Inner {
         };
         let answered = in_time(pin!(place.run(answered)), limit, http2).await;
         match answered {
-            Some(Some(response)) => in_our_words(response),
+            Some(Some(response)) => response,
             Some(None) => {
                 // The panic hook has logged message and location.
                 metrics::counter!("holdfast_http_panics_total").increment(1);
@@ -385,9 +389,7 @@ impl<'a> RequestContext<'a> {
         let started = clock::instant();
         let method = request.method().clone();
         let matched = request.extensions().get::<MatchedPath>();
-        // A request for a direct handler has not passed the router.
-        let direct = || operations.of_call(&method, request.uri().path()).map_or("", |it| it.path);
-        let route = matched.map_or_else(direct, MatchedPath::as_str);
+        let route = matched.map_or("", MatchedPath::as_str);
         let operation = operations.of_call(&method, route);
         let class =
             operation.map_or_else(|| Class::of(&method, route), |operation| operation.class);

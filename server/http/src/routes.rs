@@ -1,11 +1,8 @@
-//! Puts the routers of the public listener into the middleware, and the short path beside them.
+//! Puts the routers of the public listener into the middleware.
 
 use std::sync::Arc;
 
 use axum::Router;
-use axum::extract::Request;
-use axum::response::Response;
-use futures_util::future::BoxFuture;
 
 pub use crate::connection::{LongLived, Routes};
 use crate::middleware::{self, Middleware};
@@ -14,14 +11,10 @@ use crate::pages::Site;
 use crate::query::known::Known;
 use crate::state::AppState;
 
-/// A handler that is called without the router. A client cannot tell which way its request took.
-pub type DirectHandler = fn(Request, AppState) -> BoxFuture<'static, Response>;
-
 /// The API's router, and the query parameters of its routes.
 pub struct Api {
     pub router: Router<AppState>,
     pub parameters: Known,
-    pub direct_handler: fn(&Request) -> Option<DirectHandler>,
 }
 
 /// Serves the API and the pages of `site`.
@@ -37,16 +30,7 @@ pub fn public(state: AppState, api: Api, site: Option<Site>) -> Routes {
         .merge(pages.unwrap_or_default())
         .fallback(middleware::no_such_route)
         .method_not_allowed_fallback(middleware::no_such_method)
-        .layer(layer.clone())
+        .layer(layer)
         .with_state(state);
-    let router = Routes::from(origins.layered(router));
-    if !origins.is_empty() {
-        // Every reply must pass the layer for other origins.
-        return router;
-    }
-    let direct_handler = api.direct_handler;
-    Routes::new(move |request| match direct_handler(&request) {
-        Some(handler) => layer.answer(request, handler),
-        None => router.answer(request),
-    })
+    Routes::from(origins.layered(router))
 }

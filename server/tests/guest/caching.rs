@@ -118,6 +118,9 @@ async fn a_compressed_reply_has_its_own_etag_for_reads_and_changes() {
     let app = TestNode::open().await;
     let hotel = app.hotel("Packed", (5, 5), |_| {}).await;
     let (partner, path) = (app.partner("chain"), format!("/v1/hotels/{}", hotel.id));
+    let mut long = body_of(&partner.get(&path).await.expect(200).body);
+    long["description"] = serde_json::json!({"th": "ก".repeat(1_500), "en": "a".repeat(1_500)});
+    app.admin().send(Request::put(&path).json(&long).if_match("*")).await.expect(200);
     let read =
         |method: Method, coding: &str| Request::new(method, &path).header(ACCEPT_ENCODING, coding);
     let plain = partner.send(read(Method::GET, "identity")).await.expect(200);

@@ -32,6 +32,7 @@ fn large_json_is_compressed_on_request_and_small_json_never() {
     for (asked, coding) in [
         ("gzip", Some("gzip")),
         ("br, gzip;q=0.5", Some("gzip")),
+        ("gzip, deflate, br, zstd", Some("zstd")),
         ("gzip;q=0", None),
         ("identity", None),
         ("nothing-known", None),
@@ -44,7 +45,8 @@ fn large_json_is_compressed_on_request_and_small_json_never() {
         socket.read_to_end(&mut bytes).unwrap();
         let end = bytes.windows(4).position(|four| four == b"\r\n\r\n").unwrap();
         let head = String::from_utf8_lossy(&bytes[..end]).to_ascii_lowercase();
-        assert_eq!(head.contains("content-encoding: gzip"), coding.is_some(), "{asked}: {head}");
+        let said = head.lines().find_map(|line| line.strip_prefix("content-encoding: "));
+        assert_eq!(said, coding, "{asked}: {head}");
         if coding.is_some() {
             assert!(
                 bytes.len() < plain.body.len() / 2 && head.contains("vary: "),
@@ -179,28 +181,4 @@ fn tls_works_with_both_protocols_and_accepts_only_a_valid_new_certificate() {
     let third = renew(dir.path());
     wait_until("the alarm is over", || node.metric("holdfast_tls_reload_failing") == Some(0.0));
     assert_eq!(shake(&node, &third, &["http/1.1"]), http1);
-}
-
-#[test]
-fn the_short_path_answers_like_the_router() {
-    // With other origins, every request passes the router.
-    let nodes = [Node::start(), Node::with_http("cors_origins = [\"https://app.example\"]\n", "")];
-    let [short, routed] = nodes.map(|node| {
-        let token = format!("Authorization: Bearer {}\r\n", node.token("guest", "a"));
-        let keyed = format!("{token}Idempotency-Key: a\r\nContent-Type: application/json\r\n");
-        let mut answers = Vec::new();
-        for call in ["POST /v1/holds", "POST /v1/bookings", "GET /v1/search"] {
-            for query in ["", "?", "?unknown=1"] {
-                for lines in ["", "Authorization: no\r\n", "Engine-Read: no\r\n", &token, &keyed] {
-                    let head = format!("{call}{query} HTTP/1.1\r\nHost: a.example\r\n{lines}");
-                    let answer = ask(&node, &format!("{head}Content-Length: 2\r\n\r\n{{}}"));
-                    let headers = ["content-length", "ratelimit-policy", "cache-control"]
-                        .map(|name| answer.header(name).map(str::to_owned));
-                    answers.push((call, query, answer.status, answer.code(), headers));
-                }
-            }
-        }
-        answers
-    });
-    assert_eq!(short, routed);
 }

@@ -10,25 +10,17 @@ pub mod holds;
 pub mod limits;
 pub mod search;
 
-use axum::extract::Request;
-use axum::handler::Handler;
-use holdfast_http::routes::DirectHandler;
-use http::Method;
+use holdfast_http::state::AppState;
+use utoipa_axum::router::OpenApiRouter;
+use utoipa_axum::routes;
 
-/// The handler of a request that need not pass the router (ADR 0029). The router has these handlers
-/// too, for their description and for other methods.
-pub fn direct_handler(request: &Request) -> Option<DirectHandler> {
-    Some(match (request.method(), request.uri().path()) {
-        (&Method::POST, "/v1/holds") => |request, state| holds::create.call(request, state),
-        (&Method::POST, "/v1/holds/batch") => |request, state| batches::holds.call(request, state),
-        (&Method::POST, "/v1/bookings/batch") => {
-            |request, state| batches::bookings.call(request, state)
-        }
-        (&Method::POST, "/v1/bookings") => |request, state| bookings::create.call(request, state),
-        (&Method::GET, "/v1/search") => |request, state| search::search.call(request, state),
-        (&Method::POST, "/v1/availability") => {
-            |request, state| availability::read.call(request, state)
-        }
-        _ => return None,
-    })
+/// The routes of these handlers. A handler is compiled in the crate that routes to it.
+pub fn router() -> OpenApiRouter<AppState> {
+    ari::router()
+        .routes(routes!(search::search))
+        .routes(routes!(availability::read))
+        .routes(routes!(holds::create))
+        .routes(routes!(batches::holds))
+        .routes(routes!(bookings::create))
+        .routes(routes!(batches::bookings))
 }

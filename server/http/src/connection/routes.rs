@@ -1,7 +1,6 @@
 //! What a listener gives its requests to.
 
 use std::convert::Infallible;
-use std::sync::Arc;
 
 use axum::Router;
 use axum::extract::Request;
@@ -12,22 +11,18 @@ use tower::ServiceExt;
 /// A request that is being answered. Its work begins when it is polled.
 pub type Answering = BoxFuture<'static, Result<Response, Infallible>>;
 
-/// A router, or any other function from requests to replies.
+/// A router with its state.
 #[derive(Clone)]
-pub struct Routes(Arc<dyn Fn(Request) -> Answering + Send + Sync>);
+pub struct Routes(Router);
 
 impl Routes {
-    pub(crate) fn new(answer: impl Fn(Request) -> Answering + Send + Sync + 'static) -> Self {
-        Self(Arc::new(answer))
-    }
-
     pub(crate) fn answer(&self, request: Request) -> Answering {
-        (self.0)(request)
+        Box::pin(self.0.clone().oneshot(request))
     }
 }
 
 impl From<Router> for Routes {
     fn from(router: Router) -> Self {
-        Self::new(move |request| Box::pin(router.clone().oneshot(request)))
+        Self(router)
     }
 }

@@ -12,6 +12,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
 use holdfast_marketplace::clock;
+use tokio::sync::Notify;
 
 use super::class::Class;
 use crate::limits::{
@@ -31,6 +32,9 @@ pub(crate) struct Shedding {
     spared: AtomicU32,
     /// Whether the lag is so near that of bookings that no hold is spared. Relaxed too.
     spares_none: AtomicBool,
+    /// Whether a request has come since the last check. Relaxed: the next request repeats a lost one.
+    has_requests: AtomicBool,
+    first_request: Notify,
 }
 
 #[derive(Default)]
@@ -51,6 +55,10 @@ impl Shedding {
     pub(super) fn sheds(&self, class: Class) -> bool {
         OWN.with(|own| {
             let own = own.get().map_or(self, Arc::as_ref);
+            if !own.has_requests.load(Ordering::Relaxed) {
+                own.has_requests.store(true, Ordering::Relaxed);
+                own.first_request.notify_one();
+            }
             own.shares[class as usize].sheds() && !(class == Class::Hold && own.spares())
         })
     }
@@ -70,9 +78,13 @@ impl Shedding {
             && self.spared.fetch_update(Ordering::Relaxed, Ordering::Relaxed, fewer).is_ok()
     }
 
-    /// Measures the lag of this runtime while it is polled.
+    /// Measures the lag of this runtime while it is polled, and has requests or sheds any.
     pub async fn watch(&self) {
         loop {
+            let sheds_any = self.shares.iter().any(|it| it.shed.load(Ordering::Relaxed) > 0);
+            if !self.has_requests.swap(false, Ordering::Relaxed) && !sheds_any {
+                self.first_request.notified().await;
+            }
             let begun = clock::timer();
             let used = clock::cpu();
             let due = begun + LAG_LOOK_EVERY;

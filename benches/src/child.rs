@@ -1,4 +1,4 @@
-//! Child processes: the server under load, an empty HTTP handler, and their shutdown.
+//! Child processes: the server under load, its peer, and their shutdown.
 //!
 //! The benchmark starts itself again in another role, so that server and client never share a
 //! process. Invariant: a child process ends when its value is dropped.
@@ -12,16 +12,15 @@ use std::time::Duration;
 
 use anyhow::{Context, ensure};
 use axum::Router;
-use axum::body::Bytes;
-use axum::http::{StatusCode, header};
-use axum::routing::{get, post};
 use holdfast_replication::{Change, Node};
 use holdfast_server::config::{self, Config, Flags, LOG_FILTER_DEFAULT, LogFormat, Shares};
 use holdfast_server::serve::{self, StopSignal};
 use holdfast_server::{memory, telemetry};
 
-use crate::figures::{durable, search};
+use crate::figures::durable;
+use crate::peers::shop;
 use crate::stopwatch::now;
+use crate::world::World;
 
 const ROLE: &str = "HOLDFAST_BENCH_ROLE";
 /// How long a cluster may take to load the world, and how often to check.
@@ -40,11 +39,6 @@ impl Child {
         Self::spawn("server", &[&data_dir.display().to_string(), &reserve_mib.to_string()])
     }
 
-    /// The same, but payments are only authorised.
-    pub fn authorising(data_dir: &Path, reserve_mib: u64) -> anyhow::Result<Self> {
-        Self::spawn("authorising", &[&data_dir.display().to_string(), &reserve_mib.to_string()])
-    }
-
     /// The same, sending this share of its requests' spans to a collector.
     pub fn traced(
         data_dir: &Path,
@@ -61,13 +55,15 @@ impl Child {
         Self::spawn("member", &[&file.display().to_string()])
     }
 
-    /// Two axum handlers, `POST` and `GET`, that read the body and answer with this many bytes.
-    pub fn bare(bytes: usize) -> anyhow::Result<Self> {
-        Self::spawn("bare", &[&bytes.to_string()])
+    /// The peer of the marketplace, by the file of its hotels and the addresses of its databases.
+    pub fn shop(hotels: &Path, postgres: u16, cache: Option<SocketAddr>) -> anyhow::Result<Self> {
+        let mut words = vec![hotels.display().to_string(), postgres.to_string()];
+        words.extend(cache.map(|address| address.to_string()));
+        Self::spawn("shop", &words.iter().map(String::as_str).collect::<Vec<_>>())
     }
 
     /// A node of a cluster without certificates; its keys are in `keys` beside its directory. If it
-    /// gets a learner (id and address), it becomes the leader, loads the world for searches, and is
+    /// gets a learner (id and address), it becomes the leader, loads the world, and is
     /// ready when the learner has it too.
     pub fn node(
         data_dir: &Path,
@@ -183,29 +179,31 @@ pub fn run_role() -> anyhow::Result<bool> {
     let arguments: Vec<String> = std::env::args().skip(1).collect();
     let runtime = tokio::runtime::Builder::new_multi_thread().enable_all().build()?;
     match (role.as_str(), arguments.as_slice()) {
-        ("server" | "authorising", [data_dir, reserve_mib, traces @ ..]) => {
+        ("server", [data_dir, reserve_mib, traces @ ..]) => {
             memory::reserve(reserve_mib.parse()?)?.wait()?;
-            runtime.block_on(server(data_dir, traces, role == "server"))?;
+            runtime.block_on(server(data_dir, traces))?;
         }
         ("node", [data_dir, node, listen, voters, learner @ ..]) => {
             runtime.block_on(one_of(Path::new(data_dir), (node, listen), voters, learner))?;
         }
         ("member", [file]) => runtime.block_on(member(file))?,
-        ("bare", [bytes]) => runtime.block_on(bare(bytes.parse()?))?,
+        ("shop", [hotels, postgres, cache @ ..]) => runtime.block_on(async {
+            let cache = cache.first().map(|address| address.parse()).transpose()?;
+            serve_peer(shop::routes(Path::new(hotels), postgres.parse()?, cache).await?).await
+        })?,
         (role, arguments) => anyhow::bail!("no role {role} with {arguments:?}"),
     }
     Ok(true)
 }
 
-async fn server(data_dir: &str, traces: &[String], settles_payments: bool) -> anyhow::Result<()> {
+async fn server(data_dir: &str, traces: &[String]) -> anyhow::Result<()> {
     telemetry::start_logs(LogFormat::Json, LOG_FILTER_DEFAULT);
     let any = SocketAddr::from(([127, 0, 0, 1], 0));
     let limits = Shares::LOAD;
     let data_dir = data_dir.into();
     let sample_ratio = traces.get(1).map(|ratio| ratio.parse()).transpose()?;
     let traces = config::telemetry::File { otlp: traces.first().cloned(), sample_ratio }.check()?;
-    let config = Config { data_dir, http: any, ops: any, limits, traces, ..Config::default() };
-    serves(Config { settles_payments, ..config }).await
+    serves(Config { data_dir, http: any, ops: any, limits, traces, ..Config::default() }).await
 }
 
 async fn member(file: &str) -> anyhow::Result<()> {
@@ -273,7 +271,7 @@ async fn fill(node: &Node, (learner, address): (u64, &str)) -> anyhow::Result<()
         }
     }
     let first = durable::tomorrow(node.now_ms());
-    durable::load(node, search::world(first)).await?;
+    durable::load(node, World::served(first)).await?;
     if node.membership().list().await.iter().all(|member| member.node != learner) {
         let added = Change::AddLearner { node: learner, address: address.to_owned() };
         node.membership().change(added).await?;
@@ -288,20 +286,7 @@ async fn fill(node: &Node, (learner, address): (u64, &str)) -> anyhow::Result<()
     Ok(())
 }
 
-async fn bare(bytes: usize) -> anyhow::Result<()> {
-    let json = [(header::CONTENT_TYPE, "application/json")];
-    let json_too = json.clone();
-    let made = Bytes::from(vec![b' '; bytes]);
-    let found = made.clone();
-    let router = Router::new()
-        .route(
-            "/v1/holds",
-            post(async move |body: Bytes| {
-                drop(body);
-                (StatusCode::CREATED, json_too, made)
-            }),
-        )
-        .route("/v1/search", get(async move || (json, found)));
+async fn serve_peer(router: Router) -> anyhow::Result<()> {
     let socket = tokio::net::TcpListener::bind("127.0.0.1:0").await?;
     announce(socket.local_addr()?)?;
     let socket = axum::serve::ListenerExt::tap_io(socket, |stream| {

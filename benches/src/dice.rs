@@ -2,13 +2,20 @@
 //!
 //! Owns SplitMix64 (Steele, Lea, Flood 2014). Not for keys or tokens.
 
+use std::sync::LazyLock;
+
+/// `./dev release` sets it, so that no build is optimised for the very load that measures it. All
+/// seeds are then others, the marketplace has another mix, and no peer runs.
+pub static IS_TRAINING: LazyLock<bool> =
+    LazyLock::new(|| std::env::var_os("HOLDFAST_BENCH_TRAINING").is_some());
+
 /// A sequence of numbers.
 #[derive(Debug, Clone)]
 pub struct Dice(u64);
 
 impl Dice {
-    pub const fn new(seed: u64) -> Self {
-        Self(seed)
+    pub fn new(seed: u64) -> Self {
+        Self(if *IS_TRAINING { !seed.rotate_left(32) } else { seed })
     }
 
     pub const fn next(&mut self) -> u64 {
@@ -21,6 +28,11 @@ impl Dice {
 
     pub fn wide(&mut self) -> u128 {
         u128::from(self.next()) << 64 | u128::from(self.next())
+    }
+
+    /// With a mean of 1, as the intervals between independent arrivals have.
+    pub fn exponential(&mut self) -> f64 {
+        -(1.0 - (self.next() >> 11) as f64 / (1u64 << 53) as f64).ln()
     }
 
     /// Uniform in `0..end` up to a bias of `end` / 2⁶⁴.

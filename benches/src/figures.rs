@@ -2,8 +2,6 @@
 
 pub mod admission;
 #[cfg(feature = "node")]
-pub mod cluster;
-#[cfg(feature = "node")]
 pub mod drill;
 #[cfg(feature = "node")]
 pub mod durable;
@@ -20,16 +18,11 @@ pub mod memory;
 #[cfg(feature = "node")]
 pub mod mirror;
 #[cfg(feature = "node")]
-pub mod overload;
-#[cfg(feature = "node")]
 pub mod photos;
-#[cfg(feature = "node")]
-pub mod reads;
 #[cfg(feature = "node")]
 pub mod replay;
 #[cfg(feature = "node")]
 pub mod scrub;
-pub mod search;
 pub mod snapshot;
 #[cfg(feature = "node")]
 pub mod targets;

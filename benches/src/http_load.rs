@@ -3,14 +3,18 @@
 //! Writes a request in one call, and reads a reply by its `Content-Length` or up to its last chunk,
 //! without pipelining. It shares the machine with the server, so it does as little as possible.
 
+use std::borrow::Cow;
+use std::io::read_to_string;
 use std::net::SocketAddr;
-use std::sync::LazyLock;
+use std::sync::{Arc, LazyLock, Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
 use anyhow::{Context, ensure};
+use flate2::bufread::GzDecoder;
 use memchr::memmem::Finder;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
+use tokio::runtime::{Builder, Runtime};
 use tokio::task::JoinSet;
 
 use crate::dice::Dice;
@@ -28,11 +32,8 @@ pub enum Pace {
     Closed,
     /// The same, but each connection ends after this many requests.
     Each(u64),
-    /// The same, but the connections start spread over this time, and so stay apart if all wait
-    /// equally long.
-    Spread(Duration),
     /// At random times chosen in advance, with this rate over all connections, independent of the
-    /// replies. Waiting for a previous reply counts as latency.
+    /// replies. An idle connection takes the next time; waiting for one counts as latency.
     Open(f64),
 }
 
@@ -48,6 +49,12 @@ impl Done {
     pub fn rate(&self) -> f64 {
         rate(self.latencies.count(), self.time)
     }
+
+    /// Fails unless every request has succeeded.
+    pub fn check(&self) -> anyhow::Result<()> {
+        ensure!(self.failed.is_empty(), "unsuccessful replies, by status: {:?}", self.failed);
+        Ok(())
+    }
 }
 
 /// Runs one load on the current thread.
@@ -57,28 +64,33 @@ pub fn load(
     pace: Pace,
     time: Duration,
 ) -> anyhow::Result<Done> {
-    let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
-    runtime.block_on(connections(address, makers, pace, time))
+    runtime()?.block_on(load_over(&[address], makers, pace, time))
 }
 
-async fn connections(
-    address: SocketAddr,
+/// A runtime on the current thread.
+pub fn runtime() -> std::io::Result<Runtime> {
+    Builder::new_current_thread().enable_all().build()
+}
+
+/// One load, whose connections go to these addresses in turn.
+pub async fn load_over(
+    addresses: &[SocketAddr],
     makers: Vec<Maker>,
     pace: Pace,
     time: Duration,
 ) -> anyhow::Result<Done> {
     let count = makers.len();
     let mut wires = Vec::with_capacity(count);
-    for _ in 0..count {
-        wires.push(Wire::connect(address).await?);
+    for address in addresses.iter().cycle().take(count) {
+        wires.push(Wire::connect(*address).await?);
     }
     let requests = if let Pace::Each(requests) = pace { requests } else { u64::MAX };
     let start = now();
     let until = start + time;
     let mut tasks = JoinSet::new();
-    for (nth, (wire, maker)) in (0u64..).zip(wires.into_iter().zip(makers)) {
-        let pacer = Pacer::new(pace, count, nth, start);
-        tasks.spawn(connection(wire, maker, pacer, until, requests));
+    let pacer = Pacer::new(pace, start, until);
+    for (wire, maker) in wires.into_iter().zip(makers) {
+        tasks.spawn(connection(wire, maker, pacer.clone(), requests));
     }
     let results = tasks.join_all().await;
     let mut done = Done { time: start.elapsed(), latencies: Latencies::new(), failed: Vec::new() };
@@ -100,17 +112,14 @@ type OneDone = (Latencies, Vec<(u16, u64)>);
 async fn connection(
     mut wire: Wire,
     mut maker: Maker,
-    mut pacer: Pacer,
-    until: Instant,
+    pacer: Pacer,
     requests: u64,
 ) -> anyhow::Result<OneDone> {
     let (mut latencies, mut failed) = (Latencies::new(), Vec::<(u16, u64)>::new());
     let mut request = Vec::with_capacity(2_048);
-    loop {
-        let start = pacer.next().await;
-        if start >= until || latencies.count() == requests {
-            return Ok((latencies, failed));
-        }
+    while latencies.count() < requests
+        && let Some(start) = pacer.next().await?
+    {
         request.clear();
         maker(&mut request, wire.body());
         let status = wire.exchange(&request).await?;
@@ -122,43 +131,48 @@ async fn connection(
             }
         }
     }
+    Ok((latencies, failed))
 }
 
-/// The send times of one connection.
-struct Pacer {
+/// A step of the runtime's timer.
+const TIMER_STEP: Duration = Duration::from_millis(1);
+/// An open load that is so far behind fails.
+const BACKLOG_MAX: Duration = Duration::from_secs(5);
+
+/// The send times of a load. Its clones share them.
+#[derive(Clone)]
+pub struct Pacer {
+    /// The mean interval of an open load.
     mean: Option<Duration>,
-    /// When the next request is due; in a closed loop, only the first.
-    due: Instant,
-    dice: Dice,
+    latest: Arc<Mutex<(Instant, Dice)>>,
+    until: Instant,
 }
 
 impl Pacer {
-    fn new(pace: Pace, connections: usize, nth: u64, start: Instant) -> Self {
-        let (mean, due) = match pace {
-            Pace::Closed | Pace::Each(_) => (None, start),
-            Pace::Spread(over) => (None, start + over.mul_f64(nth as f64 / connections as f64)),
-            Pace::Open(per_s) => (Some(Duration::from_secs_f64(connections as f64 / per_s)), start),
-        };
-        Self { mean, due, dice: Dice::new(nth) }
+    pub fn new(pace: Pace, start: Instant, until: Instant) -> Self {
+        let mean = if let Pace::Open(per_s) = pace { Some(per_s.recip()) } else { None };
+        let latest = Mutex::new((start, Dice::new(mean.map_or(0, f64::to_bits)))).into();
+        Self { mean: mean.map(Duration::from_secs_f64), latest, until }
     }
 
-    /// Waits for the next send time; returns the start of the request's latency. It excludes the
-    /// timer's own delay (about a millisecond), but includes waiting for a late reply.
-    async fn next(&mut self) -> Instant {
-        let Some(mean) = self.mean else {
-            if now() < self.due {
-                tokio::time::sleep_until(self.due.into()).await;
-            }
-            return now();
+    /// Waits for the next send time, and returns the start of the request's latency; `None` at the
+    /// end. Only one step of the timer is not counted.
+    pub async fn next(&self) -> anyhow::Result<Option<Instant>> {
+        let Some(mean) = self.mean else { return Ok(Some(now()).filter(|now| *now < self.until)) };
+        let due = {
+            let (latest, dice) = &mut *self.latest.lock().unwrap_or_else(PoisonError::into_inner);
+            *latest += mean.mul_f64(dice.exponential());
+            *latest
         };
-        // Exponential intervals: independent arrivals.
-        let uniform = (self.dice.next() >> 11) as f64 / (1u64 << 53) as f64;
-        self.due += mean.mul_f64(-(1.0 - uniform).ln());
-        if now() < self.due {
-            tokio::time::sleep_until(self.due.into()).await;
-            return now();
+        if due >= self.until {
+            return Ok(None);
         }
-        self.due
+        if now() >= due {
+            ensure!(due.elapsed() < BACKLOG_MAX, "the server fell {BACKLOG_MAX:?} behind");
+            return Ok(Some(due));
+        }
+        tokio::time::sleep_until(due.into()).await;
+        Ok(Some(now().min(due + TIMER_STEP)))
     }
 }
 
@@ -184,7 +198,7 @@ impl Wire {
     /// One request; returns status and body.
     pub async fn send(&mut self, request: &[u8]) -> anyhow::Result<(u16, String)> {
         let status = self.exchange(request).await?;
-        Ok((status, String::from_utf8_lossy(self.body()).into_owned()))
+        Ok((status, text_of(self.body()).into_owned()))
     }
 
     /// Sends a request and reads the whole reply; returns its status.
@@ -214,9 +228,14 @@ impl Wire {
 
     /// One request on a new connection; returns status and body.
     pub fn once(address: SocketAddr, request: &[u8]) -> anyhow::Result<(u16, String)> {
-        let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
-        runtime.block_on(async { Self::connect(address).await?.send(request).await })
+        runtime()?.block_on(async { Self::connect(address).await?.send(request).await })
     }
+}
+
+/// The text of a body that may be in gzip.
+pub fn text_of(body: &[u8]) -> Cow<'_, str> {
+    let unpacked = body.starts_with(&[0x1f, 0x8b]).then(|| read_to_string(GzDecoder::new(body)));
+    unpacked.and_then(Result::ok).map_or_else(|| String::from_utf8_lossy(body), Cow::Owned)
 }
 
 /// Status, start of the body, and total length of a reply whose head is complete; no length if it
@@ -230,13 +249,7 @@ fn head(bytes: &[u8]) -> anyhow::Result<Option<(u16, usize, Option<usize>)>> {
     let status = text.get(9..12).context("no status")?.parse()?;
     let body = end + END.needle().len();
     let Some(at) = LENGTH.find(text.as_bytes()) else {
-        ensure!(
-            text.contains(
-                "
-transfer-encoding: chunked"
-            ),
-            "a reply without Content-Length"
-        );
+        ensure!(text.contains("\ntransfer-encoding: chunked"), "a reply without Content-Length");
         return Ok(Some((status, body, None)));
     };
     let length = text[at + LENGTH.needle().len()..].lines().next().unwrap_or_default();

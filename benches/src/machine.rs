@@ -82,20 +82,6 @@ pub fn print(scratch: &Path) -> std::io::Result<()> {
     Ok(())
 }
 
-/// Touches this much memory and frees it. The allocator keeps it with `MIMALLOC_PURGE_DELAY=-1` (as
-/// in `./dev bench`). In a virtual machine the host provides a page at its first touch, which can
-/// cost more than everything that a benchmark measures.
-pub fn touch(bytes: usize) {
-    const PIECE: usize = 1 << 20;
-    let pieces: Vec<Vec<u8>> = (0..bytes / PIECE).map(|_| vec![1; PIECE]).collect();
-    drop(std::hint::black_box(pieces));
-    if std::env::var_os("MIMALLOC_PURGE_DELAY").is_none() {
-        println!(
-            "   NOTE: without MIMALLOC_PURGE_DELAY=-1 the host's first touch of memory is in these figures"
-        );
-    }
-}
-
 /// Appends `bytes` and syncs, `count` times, in a preallocated file, like a recycled log file.
 pub fn sync_latency(dir: &Path, bytes: usize, count: usize) -> std::io::Result<Latencies> {
     let block = vec![0xA5u8; bytes];

@@ -22,6 +22,8 @@ mod guests;
 mod http_load;
 mod machine;
 #[cfg(feature = "node")]
+mod market;
+#[cfg(feature = "node")]
 mod peers;
 #[cfg(feature = "node")]
 mod plot;
@@ -32,8 +34,6 @@ mod stopwatch;
 #[cfg(feature = "node")]
 mod tokens;
 mod world;
-#[cfg(feature = "node")]
-mod wrk;
 
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
@@ -47,9 +47,14 @@ static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 const USAGE: &str = "\
 usage: bench [OPTION...] [NAME...]
 
-  targets   the table of targets, beside a bare handler, Redis, Valkey and PostgreSQL; or one of its groups:
-            targets-single, targets-batches, targets-bookings, targets-availability, targets-flash
-  lasting   the peak of single holds for 70 minutes, which fails on a miss; only where it is named
+  marketplace
+            the highest rate of a marketplace's load that lasts five minutes, beside PostgreSQL without and with a
+            cache; it needs 20 GiB of memory, 40 GB of disk and an hour, so only where it is named; or some of its
+            parts: marketplace-search, marketplace-one, marketplace-peers, marketplace-three
+  targets   holds, bookings and the mirror beside Redis, Valkey and PostgreSQL; or one of its groups:
+            targets-single, targets-batches, targets-bookings, targets-follower, targets-mirror
+  lasting   half of the peak of single holds for two hours, which fails if memory grows; only where it is named
+  flash     10,000 guests ask for 100 rooms at once
   scale     memory, requests, snapshots and starts up to 200,000 hotels and 10 million bookings, and reads with
             learners; it needs 20 GiB of memory and 45 GB of disk, so only where it is named; or one of its groups:
             scale-hotels, scale-bookings, scale-reads
@@ -57,7 +62,6 @@ usage: bench [OPTION...] [NAME...]
   engine    holds a second in memory, on one core and on two
   parts     the engine part by part: cells alone, growth, retirement, a partner's writes
   admission rooms set aside and refused, on one core and on two
-  search    a city of 2,000 hotels and a town of 100 while a writer is busy, in memory
   explain   why a stay cannot be had and what would work, in memory
   calendar  a year of a hotel, in memory
   verify    a log replayed and checked entry by entry, beside replaying it alone
@@ -66,20 +70,14 @@ usage: bench [OPTION...] [NAME...]
   durable   holds a second that are on disk before they are answered, in process
   feed      the same with and without the change feed, and how fast the feed is read
   scrub     the same with and without a scrub
-  cluster   holds a second with three nodes, how fast a follower catches up and a lead moves, in process
   failover  how long writes pause when the leader of three processes is killed, frozen or cut off, beside etcd
   drill     a large cluster lost and restored from its backup: seconds of each step, and what is lost; four
             nodes' memory on one machine (20 GiB), so only where it is named
   replay    start-up time over a million log entries
-  http      holds and searches through the door, beside a bare handler; or one of its parts:
-            http-mixed, http-search, http-cluster
   traces    processor time of a hold through the door, with 1 % of the requests traced and with none
-  overload  three times more searches than one core can answer, and bookings meanwhile
   ari       the bulk stream beside PostgreSQL and Redis, its memory, and holds beside it
   sign-ins  sign-ins a second, and holds beside them
   listeners memory of 10,000 idle availability streams, and how soon they see a change
-  saga      hold and book with the capture that follows, beside the authorisation alone
-  reads     searches a second that a follower and a learner add, each node with a share of a core
   mirror    rates and lag of the PostgreSQL mirror beside logical replication, and holds beside it
   outbox    how soon the mail and the webhook of a booking arrive, and what both cost a hold
   photos    photos of 12 megapixels a minute on one core, and the memory of the worker
@@ -88,46 +86,32 @@ usage: bench [OPTION...] [NAME...]
   --quick   a tenth of the work: whether it runs, not how fast
   --dir     where logs and databases are put [default: the system's temporary directory];
             must be on the disk to be measured, not in memory
-  --plots   a directory for charts of the comparisons (http, targets), as SVG
-  --binary  the `holdfast` that `targets`, `lasting` and `scale` measure [default: the server in this program]
-  --beside  a second one, whose figures `targets` and `scale-bookings` print beside those of the first
+  --plots   a directory for charts of the comparisons (marketplace, ari), as SVG
+  --binary  the `holdfast` that `marketplace`, `targets`, `lasting`, `flash` and `scale` measure
+            [default: the server in this program]
+  --beside  a second one, whose holds, bookings and `scale-bookings` are printed beside those of the first
   --released
-            an optimised build of e0886f9d, for the row that compares with it
+            an optimised build of e0886f9d, for the rows of `scale-hotels` that compare with it
   --keep    a directory in which `scale` keeps its data, so that its next run need not load it
-  --minutes how long `lasting` runs [default: 70], and how long `scale` waits for a mirror [default: 5]";
+  --minutes how long `lasting` runs [default: 120]; how long a rate of `marketplace` must last, and `scale` waits
+            for a mirror [default: 5]";
 
 /// Memory first, because it counts resident bytes.
-const FIGURES: &[&str] = &[
-    "memory",
-    "admission",
-    "engine",
-    "parts",
-    "search",
-    "explain",
-    "calendar",
-    "verify",
-    "snapshot",
-];
+const FIGURES: &[&str] =
+    &["memory", "admission", "engine", "parts", "explain", "calendar", "verify", "snapshot"];
 /// Benchmarks with a node, HTTP or a competitor; they run after the others.
 const NODE_FIGURES: &[&str] = if cfg!(feature = "node") {
     &[
         "durable",
         "feed",
         "scrub",
-        "cluster",
         "failover",
         "drill",
         "replay",
-        "http-mixed",
-        "http-search",
-        "http-cluster",
         "traces",
-        "overload",
         "ari",
         "sign-ins",
         "listeners",
-        "saga",
-        "reads",
         "mirror",
         "outbox",
         "photos",
@@ -135,8 +119,13 @@ const NODE_FIGURES: &[&str] = if cfg!(feature = "node") {
         "targets-single",
         "targets-batches",
         "targets-bookings",
-        "targets-availability",
-        "targets-flash",
+        "targets-follower",
+        "targets-mirror",
+        "flash",
+        "marketplace-search",
+        "marketplace-one",
+        "marketplace-peers",
+        "marketplace-three",
         "restart",
         "lasting",
         "scale-hotels",
@@ -148,11 +137,10 @@ const NODE_FIGURES: &[&str] = if cfg!(feature = "node") {
 };
 
 /// Benchmarks that run a node in this process.
-const IN_PROCESS: &[&str] = &["durable", "feed", "scrub", "cluster", "replay"];
+const IN_PROCESS: &[&str] = &["durable", "feed", "scrub", "replay"];
 
 /// They need most of a machine's memory, or about an hour.
-const ONLY_IF_NAMED: [&str; 5] =
-    ["drill", "lasting", "scale-hotels", "scale-bookings", "scale-reads"];
+const ONLY_IF_NAMED: [&str; 4] = ["drill", "lasting", "marketplace", "scale"];
 
 /// Memory that the benchmarks of nodes reserve.
 #[cfg(feature = "node")]
@@ -197,12 +185,16 @@ fn run() -> anyhow::Result<ExitCode> {
     std::fs::set_permissions(scratch.path(), open)?;
     machine::print(scratch.path())?;
     let (mut reserved, mut code) = (false, ExitCode::SUCCESS);
-    for name in &asked.names {
+    // The parts of `marketplace` share their hotels.
+    let are_together =
+        |one: &String, next: &String| [one, next].iter().all(|it| family(it) == "marketplace");
+    for names in asked.names.chunk_by(are_together) {
+        let name = &names[0];
         if !reserved && IN_PROCESS.contains(&name.as_str()) {
             reserve(asked.scale)?;
             reserved = true;
         }
-        if let Err(error) = figure(name, &asked, scratch.path()) {
+        if let Err(error) = figure(names, &asked, scratch.path()) {
             eprintln!("bench: {name}: {error:#}");
             code = ExitCode::FAILURE;
         }
@@ -241,8 +233,7 @@ fn parse(arguments: impl Iterator<Item = String>) -> Result<Asked, String> {
                     Some(minutes.filter(|it| *it > 0).ok_or("--minutes needs a number above 0")?);
             }
             name => {
-                let is_meant =
-                    |known: &&&str| **known == name || known.split('-').next() == Some(name);
+                let is_meant = |known: &&&str| **known == name || family(known) == name;
                 let mut meant = FIGURES.iter().chain(NODE_FIGURES).filter(is_meant).peekable();
                 meant.peek().ok_or_else(|| format!("unknown benchmark or option: {name}"))?;
                 asked.names.extend(meant.copied().map(str::to_owned));
@@ -250,10 +241,18 @@ fn parse(arguments: impl Iterator<Item = String>) -> Result<Asked, String> {
         }
     }
     if asked.names.is_empty() {
-        let all = FIGURES.iter().chain(NODE_FIGURES).filter(|name| !ONLY_IF_NAMED.contains(name));
+        let all = FIGURES
+            .iter()
+            .chain(NODE_FIGURES)
+            .filter(|name| !ONLY_IF_NAMED.contains(&family(name)));
         asked.names = all.copied().map(str::to_owned).collect();
     }
     Ok(asked)
+}
+
+/// `targets` for `targets-single`.
+fn family(name: &str) -> &str {
+    name.split('-').next().unwrap_or(name)
 }
 
 /// The value of an option that names a build of `holdfast`.
@@ -263,19 +262,18 @@ fn program(argument: Option<String>) -> Result<PathBuf, String> {
     path.ok_or_else(|| format!("{named} is not a program"))
 }
 
-fn figure(name: &str, asked: &Asked, scratch: &Path) -> anyhow::Result<()> {
+fn figure(names: &[String], asked: &Asked, scratch: &Path) -> anyhow::Result<()> {
     let scale = asked.scale;
-    match name {
+    match names[0].as_str() {
         "memory" => figures::memory::run(scale),
         "admission" => figures::admission::run(scale),
         "engine" => figures::engine::run(scale),
         "parts" => figures::engine_parts::run(scale),
-        "search" => figures::search::run(scale),
         "explain" => figures::explain::explain(scale),
         "calendar" => figures::explain::calendar(scale),
         "verify" => figures::verify::run(scale),
         "snapshot" => figures::snapshot::run(scale, scratch)?,
-        other => node_figure(other, asked, scratch)?,
+        _ => node_figure(names, asked, scratch)?,
     }
     Ok(())
 }
@@ -301,37 +299,30 @@ fn reserve(_: Scale) -> anyhow::Result<()> {
 }
 
 #[cfg(feature = "node")]
-fn node_figure(name: &str, asked: &Asked, scratch: &Path) -> anyhow::Result<()> {
+fn node_figure(names: &[String], asked: &Asked, scratch: &Path) -> anyhow::Result<()> {
     let scale = asked.scale;
     let runtime = || tokio::runtime::Builder::new_multi_thread().enable_all().build();
-    match name {
+    match names[0].as_str() {
         "durable" => runtime()?.block_on(figures::durable::run(scale, scratch))?,
         "feed" => runtime()?.block_on(figures::feed::run(scale, scratch))?,
         "scrub" => runtime()?.block_on(figures::scrub::run(scale, scratch))?,
-        "cluster" => runtime()?.block_on(figures::cluster::run(scale, scratch))?,
         "failover" => runtime()?.block_on(figures::failover::run(scale, scratch))?,
         "drill" => runtime()?.block_on(figures::drill::run(scale, scratch))?,
         "replay" => runtime()?.block_on(figures::replay::run(scale, scratch))?,
-        "http-mixed" => figures::http::mixed::run(scale, scratch)?,
-        "http-search" => figures::http::searches::run(scale, scratch)?,
-        "http-cluster" => figures::http::cluster::run(scale, scratch)?,
         "traces" => figures::http::traces::run(scale, scratch)?,
-        "overload" => figures::overload::run(scale, scratch)?,
         "listeners" => figures::http::listeners::run(scale, scratch)?,
         "ari" => figures::http::ari::run(scale, scratch)?,
         "sign-ins" => figures::http::sign_ins::run(scale, scratch)?,
-        "saga" => figures::http::saga::run(scale, scratch)?,
-        "reads" => figures::reads::run(scale, scratch)?,
         "mirror" => figures::mirror::run(scale, scratch)?,
         "outbox" => figures::http::outbox::run(scale, scratch)?,
         "photos" => figures::photos::run(scale, scratch)?,
         "pages" => figures::http::pages::run(scale, scratch)?,
-        _ => figures::targets::run(name, scale, scratch, &asked.builds, asked.minutes)?,
+        _ => figures::targets::run(names, scale, scratch, &asked.builds, asked.minutes)?,
     }
     Ok(())
 }
 
 #[cfg(not(feature = "node"))]
-fn node_figure(name: &str, _: &Asked, _: &Path) -> anyhow::Result<()> {
-    anyhow::bail!("{name} needs a node: build with the feature `node`")
+fn node_figure(names: &[String], _: &Asked, _: &Path) -> anyhow::Result<()> {
+    anyhow::bail!("{} needs a node: build with the feature `node`", names[0])
 }

@@ -3,15 +3,15 @@
 pub mod etcd;
 pub mod postgres;
 pub mod redis;
+pub mod shop;
 
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-use tokio::runtime::{Builder, Runtime};
-
 use self::postgres::Postgres;
 use self::redis::Redis;
-use crate::dice::Dice;
+use crate::dice::{Dice, IS_TRAINING};
+use crate::http_load::{Pace, runtime};
 use crate::report::{per_s, row};
 use crate::rounds::Sample;
 
@@ -49,6 +49,8 @@ pub enum Work {
 pub struct Shape {
     pub connections: usize,
     pub depth: usize,
+    /// PostgreSQL always has [`Pace::Closed`].
+    pub pace: Pace,
 }
 
 /// A database that makes holds.
@@ -66,6 +68,9 @@ impl Peer {
     /// Those that this machine has and that do this work. Prints a row for each.
     pub fn installed(scratch: &Path, work: Work) -> anyhow::Result<Vec<Self>> {
         let mut peers = Vec::new();
+        if *IS_TRAINING {
+            return Ok(peers);
+        }
         for name in REDIS_AND_VALKEY {
             if let Some(program) = redis::installed(name) {
                 row(&format!("{name} {}", redis::version(&program)?), "", redis::SETTINGS);
@@ -97,7 +102,7 @@ impl Peer {
         let runtime = runtime()?;
         match self {
             Self::Redis { program, scratch, .. } => {
-                let redis = runtime.block_on(Redis::start(program, scratch))?;
+                let redis = runtime.block_on(Redis::start(program, scratch, redis::SETTINGS))?;
                 runtime.block_on(redis.load(work, shape, time))
             }
             Self::Postgres(postgres) => runtime.block_on(postgres.load(shape, time)),
@@ -111,9 +116,9 @@ impl Peer {
             Self::Redis { .. } => [(16, 16), (16, 64), (8, 512)],
             Self::Postgres(_) => [(16, 16), (8, 64), (4, 256)],
         };
-        let mut best = (0.0, Shape { connections: 1, depth: 1 });
+        let mut best = (0.0, Shape { connections: 1, depth: 1, pace: Pace::Closed });
         for (connections, depth) in shapes {
-            let shape = Shape { connections, depth };
+            let shape = Shape { connections, depth, pace: Pace::Closed };
             let rate = self.measure(work, shape, time)?.rate();
             row(&format!("trial: {}, {connections} × {depth}", self.name()), &per_s(rate), "");
             if rate > best.0 {
@@ -122,10 +127,6 @@ impl Peer {
         }
         Ok(best.1)
     }
-}
-
-fn runtime() -> std::io::Result<Runtime> {
-    Builder::new_current_thread().enable_all().build()
 }
 
 /// New values for every night of a year of these room types.

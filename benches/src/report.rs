@@ -13,8 +13,6 @@ pub enum Includes {
     Engine,
     /// One node with its log on this machine's disk.
     Fsync,
-    /// Three nodes, each with its log on this machine's disk.
-    Quorum,
     /// Over HTTP, in addition to the log.
     Http,
     /// Over HTTP, in addition to the logs of three nodes.
@@ -26,7 +24,6 @@ impl Includes {
         match self {
             Self::Engine => "engine",
             Self::Fsync => "engine + fsync",
-            Self::Quorum => "engine + fsync + quorum",
             Self::Http => "engine + fsync + HTTP",
             Self::QuorumHttp => "engine + fsync + quorum + HTTP",
         }
@@ -44,6 +41,11 @@ pub fn title(name: &str, includes: Includes, what: &str) {
 /// One number.
 pub fn row(label: &str, value: &str, remark: &str) {
     println!("   {label:<46} {value:>14}  {remark}");
+}
+
+/// What a benchmark has found, after its rounds.
+pub fn figure(label: &str, value: f64) {
+    row(label, &big(value), "");
 }
 
 /// `1_234_567.0` as `1.23 M`, and so on.

@@ -3,7 +3,6 @@
 use std::time::Duration;
 
 use crate::cpu_time::CpuTime;
-use crate::plot::{self, Bar};
 use crate::report::{medians, per_s, row, short};
 use crate::stopwatch::{now, rate};
 
@@ -102,18 +101,6 @@ impl Rounds {
             let p99 = p99.map_or_else(|_| String::new(), |p99| format!("; p99 {}", short(p99)));
             row(&format!("median: {name}"), &per_s(rate), &format!("server {cpu_us:.1} µs{p99}"));
         }
-    }
-
-    /// Draws the rates of one load on all servers.
-    pub fn plot(&self, file: &str, title: &str, load: &str) -> std::io::Result<()> {
-        let mut bars = Vec::new();
-        for (name, rounds) in &self.0 {
-            if let Some((server, _)) = name.split_once(", ").filter(|(_, it)| *it == load) {
-                let bar = if server.starts_with("Holdfast") { Bar::ours } else { Bar::other };
-                bars.push(bar(server, medians(rounds)[0]));
-            }
-        }
-        plot::bars(file, title, "per second; the databases answer when it is on disk", &bars)
     }
 }
 

@@ -38,17 +38,7 @@ pub struct World {
     pub horizon: u16,
     pub rooms: u16,
     pub first: Night,
-    /// Hotels in the province [`CITY`]; the others are elsewhere.
-    pub in_city: u32,
-    /// Hotels in the province [`TOWN`], after those of the city.
-    pub in_town: u32,
 }
-
-/// Bangkok's province code.
-pub const CITY: u8 = 10;
-/// Phuket's.
-pub const TOWN: u8 = 83;
-const ELSEWHERE: u8 = 50;
 
 impl World {
     /// A marketplace of `hotels` hotels with five room types and one plan each, on sale for a year.
@@ -62,9 +52,12 @@ impl World {
             horizon: 730,
             rooms: 400,
             first,
-            in_city: 0,
-            in_town: 0,
         }
+    }
+
+    /// The one that servers under load have.
+    pub const fn served(first: Night) -> Self {
+        Self { rate_plans: 2, ..Self::of(2_000, first) }
     }
 
     /// The commands that create it, in order: first the common ones, then one list per hotel.
@@ -102,7 +95,7 @@ impl World {
             Verb::AddHotel(AddHotel {
                 id: HotelId(Self::hotel_id(ix)),
                 partner: PartnerId(self.partner),
-                draft: self.draft(hotel),
+                draft: Self::draft(hotel),
             }),
             Verb::SetHotelStatus(SetHotelStatus {
                 hotel: ix,
@@ -186,17 +179,12 @@ impl World {
         }
     }
 
-    fn draft(self, hotel: u32) -> HotelDraft {
+    fn draft(hotel: u32) -> HotelDraft {
         let mut dice = Dice::new(u64::from(hotel));
-        let province = match hotel {
-            _ if hotel < self.in_city => CITY,
-            _ if hotel < self.in_city + self.in_town => TOWN,
-            _ => ELSEWHERE,
-        };
         HotelDraft {
             name: Text { th: format!("โรงแรม {hotel}"), en: format!("Hotel {hotel}") },
             description: Text::default(),
-            province,
+            province: 10,
             lat_e6: 13_600_000 + dice.below(300_000).cast_signed(),
             lon_e6: 100_400_000 + dice.below(300_000).cast_signed(),
             stars: u8::try_from(dice.below(6)).unwrap_or(0),
@@ -253,7 +241,7 @@ pub struct Requests {
 
 impl Requests {
     /// Requests of `guests` guests with equal probability.
-    pub const fn new(world: World, seed: u64, guests: u32) -> Self {
+    pub fn new(world: World, seed: u64, guests: u32) -> Self {
         Self { world, dice: Dice::new(seed), guests }
     }
 

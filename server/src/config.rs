@@ -124,8 +124,6 @@ pub struct Config {
     pub mail: Option<mail::Settings>,
     /// The ways to pay. Default: the mock provider. In a file: `[payments]`.
     pub payments: holdfast_marketplace::payments::settings::Settings,
-    /// Whether the leader captures, charges and refunds. Only a benchmark turns it off.
-    pub settles_payments: bool,
     /// Whether webhooks may use plain HTTP, and addresses that are not public. Default `false`. In
     /// a file: `allow_private` under `[webhooks]`.
     pub webhooks_allow_private: bool,
@@ -373,7 +371,6 @@ impl Config {
             accept_loss: false,
             accept_clock: false,
             clock_gap_days: file.clock_gap_days.unwrap_or(CLOCK_GAP_DAYS_DEFAULT),
-            settles_payments: true,
         })
     }
 

@@ -11,8 +11,8 @@ use crate::stages::{say, stage};
 use crate::{cargo, released};
 
 /// The benchmarks that the build is optimised for. What they do not run is optimised for size.
-const LOAD: &str =
-    "targets http ari engine parts search explain calendar verify snapshot restart durable feed";
+const LOAD: &str = "marketplace-one marketplace-three targets-single targets-batches targets-bookings \
+    flash pages ari engine parts explain calendar verify snapshot restart durable feed";
 
 /// Counters keep functions that nobody calls, and some of those name the parts of RocksDB that
 /// `xtask/cxx/c++` leaves out.
@@ -22,7 +22,7 @@ const UNUSED_MAY_BE_MISSING: &str = "-Clink-arg=-Wl,--unresolved-symbols=ignore-
 const HOT_CODE_TOGETHER: &str = "-Clink-arg=-Wl,-z,keep-text-section-prefix";
 
 /// What the benchmarks measure beside us; each run starts servers of its own.
-const PEERS: [Package; 2] = [install::POSTGRES, ("wrk", "command -v wrk")];
+const PEERS: [Package; 1] = [install::POSTGRES];
 
 /// The variable that names a peer's program, the program and its package, and conda-forge's version.
 const REDIS_AND_VALKEY: [(&str, &str, &str); 2] =
@@ -47,7 +47,9 @@ pub fn build(sh: &Shell) -> Result<()> {
     sh.set_var("LLVM_PROFILE_FILE", counts.join("%p-%m.profraw"));
     sh.set_var("HOLDFAST_BUILD", "profile `dist`, with LTO and PGO");
     stage("the load to optimise for", || {
-        sh.cmd(program(sh, "bench")?).arg("--quick").args(LOAD.split(' ')).run()?;
+        // Other seeds and another mix than those that are measured.
+        let training = sh.cmd(program(sh, "bench")?).env("HOLDFAST_BENCH_TRAINING", "1");
+        training.arg("--quick").args(LOAD.split(' ')).run()?;
         let raw = sh.read_dir(&counts)?;
         Ok(cmd!(sh, "{merge} merge -o {merged} {raw...}").quiet().run()?)
     })?;
@@ -74,20 +76,11 @@ pub fn bench(sh: &Shell, arguments: &[String]) -> Result<()> {
     install_redis_and_valkey(sh);
     install::unpacked(sh, "etcd-server", &["etcd"])?;
     let has = |option: &str| arguments.iter().any(|argument| argument == option);
-    let is_scale = arguments.iter().any(|argument| argument.starts_with("scale"));
-    // Memory is kept once it was touched, or every time measures the hypervisor. `scale` counts it.
-    if !is_scale {
-        sh.set_var("MIMALLOC_PURGE_DELAY", "-1");
-    }
     // With a binary that is named, no other is built.
     let may_build = !has("--binary");
     let mut arguments_with_builds = arguments.to_vec();
-    if may_build && !has("--beside") && runs(arguments, "targets") {
-        let demo = cargo::demo_binary(sh)?;
-        arguments_with_builds.extend(["--beside".to_owned(), demo.display().to_string()]);
-    }
     if !has("--released")
-        && (runs(arguments, "targets-batches") || has("scale") || has("scale-hotels"))
+        && (has("scale") || has("scale-hotels"))
         && (may_build || sh.var_os("HOLDFAST_RELEASED_BUILD").is_some())
     {
         match released::binary(sh, released::BEFORE_AUTOPILOT, "release") {
@@ -111,20 +104,6 @@ pub fn run_benchmarks(sh: &Shell, arguments: &[String]) -> Result<()> {
     }
     say("building the benchmarks without LTO and PGO; run `./dev release` first for those");
     Ok(cmd!(sh, "cargo run --release --locked -p holdfast-benches -- {arguments...}").run()?)
-}
-
-/// Whether these arguments run a part, or one of its groups. Without a name they run all.
-fn runs(arguments: &[String], part: &str) -> bool {
-    let mut names = Vec::new();
-    let mut arguments = arguments.iter();
-    while let Some(argument) = arguments.next() {
-        if !argument.starts_with("--") {
-            names.push(argument.as_str());
-        } else if argument != "--quick" {
-            arguments.next();
-        }
-    }
-    names.is_empty() || names.iter().any(|&name| name.starts_with(part) || part.starts_with(name))
 }
 
 /// Takes the program that is named, or conda-forge's, or Debian's. The benchmarks skip one that
@@ -193,23 +172,4 @@ fn profdata(sh: &Shell) -> Result<PathBuf> {
         install::apt_install(sh, &[&format!("llvm-{major}")])?;
     }
     Ok(format!("llvm-profdata-{major}").into())
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_part_runs_if_it_or_one_of_its_groups_is_named_or_nothing_is() {
-        for (line, targets, batches) in [
-            ("--quick --plots docs/plots", true, true),
-            ("--quick targets", true, true),
-            ("--binary holdfast targets-single", true, false),
-            ("--dir targets engine", false, false),
-        ] {
-            let arguments: Vec<String> = line.split(' ').map(str::to_owned).collect();
-            assert_eq!(runs(&arguments, "targets"), targets, "{line}");
-            assert_eq!(runs(&arguments, "targets-batches"), batches, "{line}");
-        }
-    }
 }

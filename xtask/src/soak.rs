@@ -44,7 +44,7 @@ pub fn run(sh: &Shell, arguments: &[String]) -> Result<()> {
     test::install_tools(sh)?;
     for (name, part) in if named.is_empty() { PARTS.to_vec() } else { named } {
         // Keys and ended holds are kept for an hour, which `lasting` must outlast.
-        let minutes = minutes.unwrap_or(if name == "lasting" { 70 } else { 30 });
+        let minutes = minutes.unwrap_or(if name == "lasting" { 120 } else { 30 });
         independent_stage(&format!("soak: {name}"), || part(sh, minutes));
     }
     Ok(())

@@ -58,7 +58,7 @@ pub async fn run(scale: Scale, scratch: &Path) -> anyhow::Result<()> {
     let dir = tempfile::tempdir_in(scratch)?;
     write_keys(dir.path())?;
     let lost = Lost::load(dir.path(), hotels, bookings).await?;
-    title("drill", Includes::Quorum, &format!(
+    title("drill", Includes::QuorumHttp, &format!(
         "{} room-type-nights with one plan and {} bookings, in a node whose log is backed up to a directory on
          this disk every {EVERY:?}. Node and disk are lost while {CALLERS} guests create holds. Then three nodes are
          restored together from the backup, started in separate processes, and accept a hold.",

@@ -10,9 +10,8 @@ use holdfast_replication::{Node, Options};
 use tokio::task::JoinSet;
 
 use super::Scale;
-use crate::aims;
 use crate::machine::sync_latency;
-use crate::report::{Includes, Latencies, medians, per_s, row, short, title};
+use crate::report::{Includes, Latencies, figure, medians, per_s, row, short, title};
 use crate::stopwatch::{now, rate};
 use crate::world::{self, Requests, World};
 
@@ -81,8 +80,9 @@ pub async fn run(scale: Scale, scratch: &Path) -> anyhow::Result<()> {
         let syncs = alone.latencies.at(0.5).div_duration_f64(sync);
         rounds.push([syncs, measure(64).await?.0.rate(), measure(1_024).await?.0.rate()]);
     }
-    let aims = [aims::ONE_CALLER, aims::DURABLE_64, aims::DURABLE_1024];
-    aims.into_iter().zip(medians(&rounds)).for_each(|(aim, value)| aim.measured(value));
+    let names =
+        ["one caller, p50 ÷ fdatasync", "holds/s of 64 callers", "holds/s of 1,024 callers"];
+    names.into_iter().zip(medians(&rounds)).for_each(|(name, value)| figure(name, value));
     loaded.shutdown().await;
     Ok(())
 }
@@ -137,11 +137,6 @@ impl Load {
 
     pub fn commands(&self) -> u64 {
         self.commands
-    }
-
-    /// Log entries during the load, including ticks.
-    pub fn entries(&self) -> u64 {
-        self.entries
     }
 }
 

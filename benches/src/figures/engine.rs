@@ -8,18 +8,14 @@ use holdfast_engine::civil::LogTimeMs;
 use holdfast_engine::{Admission, Batch, Ticket, Verb};
 
 use super::Scale;
-use crate::aims;
 use crate::engine_run::{ENTRY, FIRST, Run, START_MS, Spent, Steady, confirm, entry};
-use crate::machine::touch;
-use crate::report::{Includes, big, per_s, row, short, title};
+use crate::report::{Includes, big, figure, per_s, row, short, title};
 use crate::stopwatch::{now, rate};
 use crate::world::{self, Requests, World};
 
 /// Seconds of log time from the creation of a hold to its end.
 const LIFE_S: u32 = 300;
 const DAY_MS: u64 = 86_400_000;
-/// Memory for each active hold during the whole run.
-const BYTES_EACH: usize = 6_144;
 /// Entries queued between the two threads.
 const ENTRIES_AHEAD: usize = 8;
 
@@ -33,11 +29,9 @@ pub fn run(scale: Scale) {
          holds over {} room types of {} hotels, stays of 1-4 nights (2.5 on average), one room; entries
          of {ENTRY} commands, a tick and a sweep every second of log time. Steady: {per_second} holds are
          made and as many end per second of log time, a third each by release, confirmation and expiry,
-         while the keys and ended holds of the same load a day ago are removed. Memory was touched in
-         advance.",
+         while the keys and ended holds of the same load a day ago are removed.",
         big_count(live), world.room_types_count(), world.hotels,
     ));
-    touch(live * BYTES_EACH);
     let mut run = Run::load(world, START_MS - DAY_MS);
     let guests = u32::try_from(live * 2).unwrap_or(u32::MAX);
     let mut requests = Requests::new(world, 1, guests);
@@ -68,7 +62,7 @@ fn big_count(count: usize) -> String {
 
 fn print_steady(spent: &Spent) {
     let each = |time: Duration| short(time / u32::try_from(spent.holds).unwrap_or(u32::MAX));
-    aims::ENGINE_HOLDS.measured(rate(spent.holds, spent.holding));
+    figure("holds/s in the engine", rate(spent.holds, spent.holding));
     row(
         "holds made, one core (apply)",
         &per_s(rate(spent.holds, spent.holding)),
@@ -98,7 +92,7 @@ fn pairs(run: &mut Run, requests: &mut Requests, scale: Scale) {
         refused += held.1 + booked.1;
     }
     let pairs = rate((rounds * ENTRY) as u64, time);
-    aims::ENGINE_BOOKINGS.measured(pairs);
+    figure("holds confirmed per second in the engine", pairs);
     row("hold + confirm pairs, one core (apply)", &per_s(pairs), &format!("{refused} refused"));
 }
 

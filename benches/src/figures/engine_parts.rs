@@ -16,10 +16,9 @@ use holdfast_engine::prefetch::prefetch;
 use holdfast_engine::{Command, Night, Principal, Verb, Weekdays};
 
 use super::Scale;
-use crate::aims;
 use crate::dice::Dice;
 use crate::engine_run::{ENTRY, FIRST, Living, Run, START_MS, entry, release};
-use crate::report::{Includes, big, per_s, row, short, title};
+use crate::report::{Includes, big, figure, per_s, row, short, title};
 use crate::stopwatch::{rate, thread_time, timed};
 use crate::world::{Requests, World};
 
@@ -238,7 +237,7 @@ fn calendars(scale: Scale) {
         refused += not;
     }
     let cells = commands as u64 * u64::from(lines) * u64::from(nights);
-    aims::ARI.measured(rate(cells, time));
+    figure("ARI cells/s in the engine", rate(cells, time));
     row(
         "ARI range update, cells",
         &per_s(rate(cells, time)),

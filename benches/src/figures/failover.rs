@@ -2,6 +2,7 @@
 //!
 //! Every fault gets a new cluster, so that no round inherits anything from the one before.
 
+mod cluster;
 #[path = "../../../server/tests/faults/relay.rs"]
 #[allow(dead_code, reason = "the tests of faults use all of it")]
 mod relay;
@@ -17,10 +18,9 @@ use holdfast_server::data_dir::peek_operator;
 use rustix::process::{Pid, Signal, kill_process};
 use tokio::time::sleep;
 
+use self::cluster::Cluster;
 use self::relay::Relays;
 use super::Scale;
-use super::reads::Cluster;
-use crate::aims::{self, Aim};
 use crate::child::free_addresses;
 use crate::dice::Dice;
 use crate::guests::write_body;
@@ -50,11 +50,8 @@ enum Fault {
     Partition,
 }
 
-const FAULTS: [(Fault, &str, Aim); 3] = [
-    (Fault::Kill, "killed", aims::AFTER_KILL),
-    (Fault::Freeze, "frozen", aims::AFTER_FREEZE),
-    (Fault::Partition, "cut off", aims::AFTER_PARTITION),
-];
+const FAULTS: [(Fault, &str); 3] =
+    [(Fault::Kill, "killed"), (Fault::Freeze, "frozen"), (Fault::Partition, "cut off")];
 
 pub async fn run(scale: Scale, scratch: &Path) -> anyhow::Result<()> {
     title("failover", Includes::QuorumHttp, &format!(
@@ -68,7 +65,7 @@ pub async fn run(scale: Scale, scratch: &Path) -> anyhow::Result<()> {
         Some(program) => row(&etcd::version(program)?, "", "default settings, v3 JSON gateway"),
         None => row("etcd", "SKIPPED", "not installed: there is no etcd on the PATH"),
     }
-    for (fault, name, aim) in FAULTS {
+    for (fault, name) in FAULTS {
         let mut ours = Vec::new();
         let mut theirs = Vec::new();
         for round in 1..=if scale.quick { 1 } else { ROUNDS } {
@@ -77,7 +74,7 @@ pub async fn run(scale: Scale, scratch: &Path) -> anyhow::Result<()> {
                 theirs.push(of_etcd(program, fault, round, scratch).await?);
             }
         }
-        aim.measured(show(&format!("Holdfast, leader {name}"), ours).as_secs_f64());
+        show(&format!("Holdfast, leader {name}"), ours);
         if !theirs.is_empty() {
             show(&format!("  etcd, leader {name}"), theirs);
         }
@@ -86,13 +83,12 @@ pub async fn run(scale: Scale, scratch: &Path) -> anyhow::Result<()> {
 }
 
 /// Prints a row, and returns the median.
-fn show(name: &str, mut times: Vec<Duration>) -> Duration {
+fn show(name: &str, mut times: Vec<Duration>) {
     let rounds: Vec<String> = times.iter().map(|time| time.as_millis().to_string()).collect();
     times.sort_unstable();
     let median = times[times.len() / 2];
     let remark = format!("maximum {}; rounds {}", short(times[times.len() - 1]), rounds.join(" "));
     row(&format!("median: {name}"), &short(median), &remark);
-    median
 }
 
 async fn of_holdfast(fault: Fault, round: u64, scratch: &Path) -> anyhow::Result<Duration> {
@@ -113,7 +109,7 @@ async fn of_holdfast(fault: Fault, round: u64, scratch: &Path) -> anyhow::Result
         write_body(&mut body, &requests.draw());
         let request = Request::post("/v1/holds").key(format!("failover-{number}"));
         anyhow::Ok((
-            client.with_token(&at_leader.token())?,
+            client.with_token(&at_leader.tokens.take())?,
             request.bytes("application/json", body),
         ))
     };

@@ -1,35 +1,29 @@
-//! Requests over HTTP, each kind compared with an empty handler with the same sizes.
+//! Benchmarks of single features over HTTP.
 //!
-//! This file has what they share: a server with a world, its floor, and one measured load.
+//! This file has what they share: a server with a world and one measured load.
 
 pub mod ari;
-pub mod cluster;
 pub mod listeners;
 pub mod mirrored;
-pub mod mixed;
 pub mod outbox;
 pub mod pages;
-pub mod saga;
-pub mod searches;
 pub mod sign_ins;
 pub mod traces;
 
-use std::net::SocketAddr;
 use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
 
-use anyhow::ensure;
 use holdfast_engine::Night;
 use holdfast_replication::{Node, Options};
 use holdfast_server::auth::{Keys, org_of};
 use holdfast_server::data_dir::DataDir;
 
-use super::{Scale, durable, search};
+use super::{Scale, durable};
 use crate::child::Child;
 use crate::cpu_time::CpuTime;
-use crate::guests::{Guest, Place, Then, What, guests, holder};
-use crate::http_load::{Done, Maker, Pace, Wire, load};
+use crate::guests::{Place, Then, guests};
+use crate::http_load::{Done, Maker, Pace, load};
 use crate::machine::available_mib;
 use crate::report::{per_s, row};
 use crate::tokens::{PARTNER, Tokens};
@@ -56,7 +50,7 @@ impl Door {
         scratch: &Path,
         start: impl FnOnce(&Path) -> anyhow::Result<Child>,
     ) -> anyhow::Result<Self> {
-        Self::with_world(scratch, search::world, start)
+        Self::with_world(scratch, World::served, start)
     }
 
     fn with_world(
@@ -81,39 +75,9 @@ impl Door {
         Ok(Self { server, world, tokens: Arc::new(Tokens::new(keys)), _dir: dir })
     }
 
-    /// A guest's token.
-    pub fn token(&self, subject: &str) -> String {
-        self.tokens.of(subject)
-    }
-
     /// Where this door's guests are.
     pub fn place(&self) -> Place {
-        self.place_at(self.server.address, Guest::New(Arc::clone(&self.tokens)))
-    }
-
-    /// An empty handler whose replies are as long as this door's to `maker`, and its guests.
-    fn floor_of(&self, mut maker: Maker) -> anyhow::Result<(Child, Place)> {
-        const SAMPLES: usize = 32;
-        let mut bytes = 0;
-        for _ in 0..SAMPLES {
-            let mut request = Vec::new();
-            maker(&mut request, &[]);
-            let (status, body) = Wire::once(self.server.address, &request)?;
-            ensure!((200..300).contains(&status), "{status}: {body}");
-            bytes += body.len();
-        }
-        let bare = Child::bare(bytes / SAMPLES)?;
-        let place = self.place_at(bare.address, Guest::Same(self.tokens.take()));
-        Ok((bare, place))
-    }
-
-    /// The floor of holds.
-    fn floor(&self) -> anyhow::Result<(Child, Place)> {
-        self.floor_of(holder(&self.place()))
-    }
-
-    fn place_at(&self, address: SocketAddr, guest: Guest) -> Place {
-        Place { world: self.world, guest, address }
+        Place { world: self.world, tokens: Arc::clone(&self.tokens), address: self.server.address }
     }
 }
 
@@ -125,7 +89,6 @@ pub fn reserve_mib(scale: Scale) -> u64 {
 /// A load of [`CONNECTIONS`] guests at a time.
 #[derive(Clone, Copy)]
 pub struct Load {
-    what: What,
     then: Then,
     pace: Pace,
     pub time: Duration,
@@ -135,18 +98,15 @@ impl Load {
     /// Holds as fast as they are answered.
     pub fn holds(scale: Scale) -> Self {
         let time = Duration::from_secs(if scale.quick { 2 } else { 4 });
-        Self { what: What::Any, then: Then::Keep, pace: Pace::Closed, time }
+        Self { then: Then::Keep, pace: Pace::Closed, time }
     }
 
-    /// Fails unless every reply has the status that it should.
+    /// Fails unless every request succeeds.
     pub fn run(self, server: &Child, place: &Place) -> anyhow::Result<Measured> {
         place.prepare(self.time);
-        let makers = (0..CONNECTIONS).map(|_| guests(place, self.what, self.then)).collect();
+        let makers = (0..CONNECTIONS).map(|_| guests(place, self.then)).collect();
         let measured = Measured::of(server, makers, self.pace, self.time)?;
-        let Done { failed, latencies, .. } = &measured.done;
-        let refused =
-            Vec::from_iter((self.what == What::TooMuch).then(|| (409, latencies.count())));
-        ensure!(*failed == refused, "unsuccessful replies, by status: {failed:?}");
+        measured.done.check()?;
         Ok(measured)
     }
 

@@ -4,10 +4,9 @@ use holdfast_engine::Principal;
 use holdfast_engine::ids::HoldId;
 
 use super::Scale;
-use crate::aims;
 use crate::engine_run::{ENTRY, FIRST, Living, Run, START_MS, confirm, entry};
 use crate::machine::resident_bytes;
-use crate::report::{Includes, big, row, title};
+use crate::report::{Includes, big, figure, row, title};
 use crate::world::{Requests, World};
 
 /// Log time from one entry of holds to the next: 85,000 holds a second.
@@ -53,8 +52,8 @@ fn stays(run: &mut Run, world: World, holds: usize) {
         assert_eq!(run.apply(confirms).1, 0, "confirmations were refused");
     }
     let booked = resident_bytes();
-    aims::HOLD_BYTES.measured(ratio(held - empty, holds));
-    aims::BOOKING_BYTES.measured(ratio(booked - held, holds));
+    figure("resident bytes of a live hold with its key", ratio(held - empty, holds));
+    figure("further bytes of a booking with its key", ratio(booked - held, holds));
     let each = |bytes| format!("{:.0}", ratio(bytes, holds));
     row("resident bytes per live hold with its key", &each(held - empty), "");
     row(

@@ -18,8 +18,7 @@ use tokio_postgres::{Client, NoTls};
 
 use self::source::Source;
 use super::{Scale, http};
-use crate::aims;
-use crate::report::{Includes, Latencies, per_s, row, short, title};
+use crate::report::{Includes, Latencies, figure, per_s, row, short, title};
 use crate::stopwatch::{now, rate};
 
 /// Syncs are on, as by default.
@@ -91,10 +90,10 @@ impl Bench {
         let [peer_cells, peer_bookings] = logical::rates(postgres, bookings / 2)?;
         row("logical replication: inventory", &per_s(peer_cells), "");
         row("logical replication: bookings", &per_s(peer_bookings), "");
-        aims::MIRROR_CELLS.measured(of_cells);
-        aims::MIRROR_BOOKINGS.measured(of_bookings);
-        aims::MIRROR_PEER_CELLS.measured(of_cells / peer_cells);
-        aims::MIRROR_PEER_BOOKINGS.measured(of_bookings / peer_bookings);
+        figure("inventory changes/s into the mirror", of_cells);
+        figure("bookings/s into the mirror", of_bookings);
+        figure("inventory: mirror ÷ logical replication", of_cells / peer_cells);
+        figure("bookings: mirror ÷ logical replication", of_bookings / peer_bookings);
         Ok(())
     }
 
@@ -102,7 +101,7 @@ impl Bench {
         let each_s = self.scale.of(2_000) as u64;
         let (lags, _) = self.arrivals(each_s, Duration::from_secs(10)).await?;
         row(&format!("lag at {each_s} bookings/s"), &short(lags.at(0.99)), &lags.summary());
-        aims::MIRROR_LAG.measured(lags.at(0.99).as_secs_f64());
+        figure("mirror's lag at 2,000 bookings/s, p99, s", lags.at(0.99).as_secs_f64());
 
         let backlog = each_s * self.scale.of(600) as u64;
         self.source.book(backlog).await?;
@@ -112,7 +111,7 @@ impl Bench {
             &short(time),
             "while more arrive at that rate",
         );
-        aims::MIRROR_BACKLOG.measured(time.as_secs_f64());
+        figure("ten minutes of them caught up, s", time.as_secs_f64());
         let resyncs = "SELECT resyncs_done FROM holdfast.mirror_position";
         let resyncs: i64 = self.client.query_one(resyncs, &[]).await?.get(0);
         ensure!(resyncs == 1, "the mirror took a snapshot instead of the feed");

@@ -11,9 +11,8 @@ use holdfast_server::images::drawing::{Drawing, Motif, Setting};
 use holdfast_server::images::pixels::{Format, sizes_of};
 
 use super::Scale;
-use crate::aims;
 use crate::machine::field;
-use crate::report::{Includes, big, row, title};
+use crate::report::{Includes, big, figure, row, title};
 use crate::stopwatch::timed;
 
 /// Tells the worker's process how many times to take which file: `COUNT PATH`.
@@ -37,8 +36,8 @@ pub fn run(scale: Scale, scratch: &Path) -> anyhow::Result<()> {
     row("its eight files, bytes", &big(made.parse()?), "");
     row("photos a minute", &big(rate), "");
     row("peak memory, MB", &big(peak_mb), "");
-    aims::PHOTOS.measured(rate);
-    aims::PHOTOS_MB.measured(peak_mb);
+    figure("photos of 12 megapixels per minute and core", rate);
+    figure("memory of their worker, MB", peak_mb);
     Ok(())
 }
 

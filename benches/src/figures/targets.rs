@@ -1,13 +1,17 @@
-//! The table of targets: Holdfast's binary beside a bare handler, Redis, Valkey and PostgreSQL.
+//! The table of targets: Holdfast's binary beside Redis, Valkey and PostgreSQL.
 //!
 //! Each group of rows starts its own servers, so it gives the same figures alone as in a whole run.
 
-mod availability;
 mod batches;
 mod catalogue;
 mod flash_sale;
+mod follower;
 mod holds;
 mod lasting;
+mod loader;
+mod marketplace;
+mod node;
+mod resync;
 mod scale;
 mod server;
 mod single;
@@ -15,7 +19,6 @@ mod single;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-use anyhow::ensure;
 use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
 
 use self::catalogue::Size;
@@ -26,7 +29,6 @@ use crate::child::Child;
 use crate::http_load::{Done, Maker, Pace, load};
 use crate::rounds::Sample;
 
-const BARE: &str = "bare handler";
 const NO_REDIS: &str = "neither redis-server nor valkey-server is installed";
 
 /// What all groups share.
@@ -34,13 +36,13 @@ struct Setup<'a> {
     scale: Scale,
     scratch: &'a Path,
     builds: &'a Builds,
-    /// How long `lasting` runs, and how long `scale` waits for a mirror.
+    /// How long `lasting` runs, a rate of `marketplace` must last, or `scale` waits for a mirror.
     minutes: u32,
 }
 
-/// Runs one group, or `lasting` for so many minutes.
+/// Runs one group, or several parts of `marketplace`.
 pub fn run(
-    name: &str,
+    names: &[String],
     scale: Scale,
     scratch: &Path,
     builds: &Builds,
@@ -52,20 +54,19 @@ pub fn run(
     let first = builds.first.as_ref().map_or_else(|| "the benchmark's own build".to_owned(), shown);
     let beside = builds.beside.as_ref().map(|path| format!("; after the bar: {}", shown(path)));
     aims::heading(format!("targets of {first}{}", beside.unwrap_or_default()));
-    let minutes = minutes.unwrap_or(if name == "lasting" { 70 } else { 5 });
+    let name = names[0].as_str();
+    let minutes = minutes.unwrap_or(if name == "lasting" { 120 } else { 5 });
     let setup = Setup { scale, scratch, builds, minutes };
     match name {
         "restart" | "scale-hotels" | "scale-bookings" | "scale-reads" => scale::run(&setup, name),
         "targets-single" => single::run(&setup),
         "targets-batches" => batches::holds(&setup),
         "targets-bookings" => batches::bookings(&setup),
-        "targets-availability" => availability::run(&setup),
-        "targets-flash" => {
-            let measured = flash_sale::run(&setup);
-            aims::LASTING_RATE.skipped("`./dev soak lasting` measures it, with 503s and memory");
-            measured
-        }
-        _ => lasting::run(&setup, minutes),
+        "targets-follower" => follower::run(&setup),
+        "targets-mirror" => resync::run(&setup),
+        "flash" => flash_sale::run(&setup),
+        "lasting" => lasting::run(&setup, minutes),
+        _ => marketplace::run(&setup, names),
     }
 }
 
@@ -102,12 +103,15 @@ fn measure(
     pace: Pace,
     time: Duration,
 ) -> anyhow::Result<Sample> {
-    Sample::of(server.id(), || {
-        let Done { latencies, time, failed } = load(server.address, makers, pace, time)?;
-        ensure!(failed.is_empty(), "unsuccessful replies, by status: {failed:?}");
-        let p99 = Some(latencies.at(0.99));
-        Ok(Sample { count: latencies.count(), time, p99, ..Sample::default() })
-    })
+    Sample::of(server.id(), || sample(&load(server.address, makers, pace, time)?))
+}
+
+/// Fails unless every request has succeeded.
+fn sample(done: &Done) -> anyhow::Result<Sample> {
+    done.check()?;
+    let Done { latencies, time, .. } = done;
+    let p99 = Some(latencies.at(0.99));
+    Ok(Sample { count: latencies.count(), time: *time, p99, ..Sample::default() })
 }
 
 /// A request with a JSON body, and with these lines of headers.

@@ -3,6 +3,7 @@
 //! Owns a private cluster in a scratch directory; removed when dropped. Several calls in one
 //! statement are as fast as the protocol's pipeline mode, so that is how it makes batches.
 
+use std::fs;
 use std::path::Path;
 use std::time::{Duration, Instant};
 
@@ -67,17 +68,13 @@ impl Postgres {
     }
 
     async fn connect(&self) -> anyhow::Result<Client> {
-        let parameters = format!("host=127.0.0.1 port={} user=postgres", self.server.port());
-        let (client, connection) = tokio_postgres::connect(&parameters, NoTls).await?;
-        // It ends with its client, which also reports its error.
-        tokio::spawn(connection);
-        Ok(client)
+        connect(self.server.port()).await
     }
 
     /// Writes a year in one transaction, from a file that the server reads itself.
     pub async fn write(&self, year: Year) -> anyhow::Result<Duration> {
         let (client, file) = (self.connect().await?, self.path("year.tsv"));
-        std::fs::write(&file, year.rows().map(|row| row.join("\t") + "\n").collect::<String>())?;
+        fs::write(&file, year.rows().map(|row| row.join("\t") + "\n").collect::<String>())?;
         let start = now();
         client
             .batch_execute(&format!(
@@ -139,6 +136,23 @@ impl Postgres {
         let row = client.query_one(TOTALS, &[]).await?;
         Ok([0_usize, 1].map(|column| row.get::<_, i64>(column).cast_unsigned()))
     }
+}
+
+/// Connects as the superuser.
+pub async fn connect(port: u16) -> anyhow::Result<Client> {
+    let parameters = format!("host=127.0.0.1 port={port} user=postgres");
+    let (client, connection) = tokio_postgres::connect(&parameters, NoTls).await?;
+    // It ends with its client, which also reports its error.
+    tokio::spawn(connection);
+    Ok(client)
+}
+
+/// The processes of a server and of its connections.
+pub fn processes(server: &holdfast_postgres::Postgres) -> anyhow::Result<Vec<u32>> {
+    let file = fs::read_to_string(server.dir().join("data/postmaster.pid"))?;
+    let first = file.lines().next().unwrap_or_default();
+    let children = fs::read_to_string(format!("/proc/{first}/task/{first}/children"))?;
+    Ok(children.split_whitespace().chain([first]).map(str::parse).collect::<Result<_, _>>()?)
 }
 
 struct Caller {

@@ -6,7 +6,7 @@ use std::io::Write as _;
 use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use anyhow::{bail, ensure};
 use tokio::io::{AsyncBufReadExt, AsyncReadExt, AsyncWriteExt, BufStream};
@@ -17,6 +17,9 @@ use super::{ROOM_TYPES, ROOMS, Shape, Stay, Work, Year};
 use crate::child::free_addresses;
 use crate::cpu_time::CpuTime;
 use crate::dice::Dice;
+use crate::http_load::Pacer;
+use crate::machine::field;
+use crate::report::Latencies;
 use crate::rounds::Sample;
 use crate::stopwatch::now;
 
@@ -60,8 +63,8 @@ pub const SETTINGS: &str = "--appendonly yes --appendfsync always \
 
 /// A running server.
 pub struct Redis {
-    process: Child,
-    address: SocketAddr,
+    pub process: Child,
+    pub address: SocketAddr,
     _dir: tempfile::TempDir,
 }
 
@@ -83,12 +86,12 @@ pub fn version(program: &Path) -> anyhow::Result<String> {
 }
 
 impl Redis {
-    pub async fn start(program: &Path, scratch: &Path) -> anyhow::Result<Self> {
+    pub async fn start(program: &Path, scratch: &Path, settings: &str) -> anyhow::Result<Self> {
         let dir = tempfile::tempdir_in(scratch)?;
         let address = free_addresses(1)?[0];
         let process = Command::new(program)
             .current_dir(dir.path())
-            .args(SETTINGS.split(' '))
+            .args(settings.split(' '))
             .args(["--save", "", "--bind", "127.0.0.1", "--port", &address.port().to_string()])
             .stdin(Stdio::null())
             .stdout(Stdio::null())
@@ -108,6 +111,13 @@ impl Redis {
         Ok(stream)
     }
 
+    /// Of all reads since its start.
+    pub async fn share_of_hits(&self) -> anyhow::Result<f64> {
+        let stats = ask(&mut BufStream::new(self.connect().await?), &["INFO", "stats"]).await?;
+        let hits: f64 = field(&stats, "keyspace_hits").parse()?;
+        Ok(hits / (hits + field(&stats, "keyspace_misses").parse::<f64>()?))
+    }
+
     /// Writes a year without waiting for answers in between.
     pub async fn write(&self, year: Year) -> anyhow::Result<Duration> {
         let mut stream = BufStream::new(self.connect().await?);
@@ -120,7 +130,7 @@ impl Redis {
         // Each answer is `:1` and the end of a line.
         let (mut answers, calls) = (vec![0; calls.len() * 4], calls.concat());
         let ((mut reader, mut writer), start) = (stream.into_inner().into_split(), now());
-        tokio::try_join!(writer.write_all(calls.as_bytes()), reader.read_exact(&mut answers))?;
+        tokio::try_join!(writer.write_all(&calls), reader.read_exact(&mut answers))?;
         let time = start.elapsed();
         ensure!(answers.chunks(4).all(|answer| answer[0] == b':'), "redis refused a night");
         Ok(time)
@@ -142,13 +152,16 @@ impl Redis {
         let before = CpuTime::of(self.process.id());
         let start = now();
         let mut tasks = JoinSet::new();
+        let pacer = Pacer::new(shape.pace, start, start + time);
         for caller in callers {
-            tasks.spawn(caller.run(shape.depth, start + time));
+            tasks.spawn(caller.run(shape.depth, pacer.clone()));
         }
         let mut count = 0;
         let mut nights = 0;
+        let mut latencies = Latencies::new();
         for result in tasks.join_all().await {
-            let (more_stays, more_nights) = result?;
+            let (more_stays, more_nights, more_latencies) = result?;
+            latencies.add(&more_latencies);
             count += more_stays;
             nights += more_nights;
         }
@@ -160,7 +173,7 @@ impl Redis {
         };
         let stored = ask(&mut control, &["EVAL", TOTALS_SCRIPT, "0", &room_types]).await?;
         ensure!(stored == expected, "the totals of Redis are {stored}, not {expected}");
-        Ok(Sample { count, time, cpu, ..Sample::default() })
+        Ok(Sample { count, time, cpu, p99: Some(latencies.at(0.99)), ..Sample::default() })
     }
 }
 
@@ -182,15 +195,16 @@ struct Caller {
 }
 
 impl Caller {
-    /// Returns its stays and their nights. It names its holds, so that a confirmation can follow
+    /// Returns its stays, their nights and the latencies of its pipelines. It names its holds, so that a confirmation can follow
     /// in the same pipeline. All values have a fixed width, and so a known length.
-    async fn run(mut self, depth: usize, until: Instant) -> anyhow::Result<(u64, u64)> {
+    async fn run(mut self, depth: usize, pacer: Pacer) -> anyhow::Result<(u64, u64, Latencies)> {
+        let mut latencies = Latencies::new();
         let mut dice = Dice::new(self.number);
         let mut calls = Vec::new();
         let mut answers = vec![0; depth * DONE.len() * if self.confirm.is_some() { 2 } else { 1 }];
         let mut stays: u64 = 0;
         let mut all_nights = 0;
-        while now() < until {
+        while let Some(start) = pacer.next().await? {
             calls.clear();
             for _ in 0..depth {
                 let Stay { room_type, from, nights } = Stay::draw(&mut dice);
@@ -214,27 +228,44 @@ impl Caller {
             }
             self.stream.write_all(&calls).await?;
             self.stream.read_exact(&mut answers).await?;
+            latencies.record(start.elapsed());
             let is_done = answers.chunks(DONE.len()).all(|answer| answer == DONE);
             ensure!(is_done, "Redis answered {:?}", String::from_utf8_lossy(&answers));
         }
-        Ok((stays, all_nights))
+        Ok((stays, all_nights, latencies))
     }
 }
 
-fn request(words: &[&str]) -> String {
-    let each = words.iter().map(|word| format!("${}\r\n{word}\r\n", word.len()));
-    format!("*{}\r\n{}", words.len(), each.collect::<String>())
+fn request(words: &[impl AsRef<[u8]>]) -> Vec<u8> {
+    let mut request = format!("*{}\r\n", words.len()).into_bytes();
+    for word in words.iter().map(AsRef::as_ref) {
+        request.extend(format!("${}\r\n", word.len()).as_bytes());
+        request.extend(word);
+        request.extend(b"\r\n");
+    }
+    request
 }
 
-/// One command and its reply, which must be a bulk string.
-async fn ask(stream: &mut BufStream<TcpStream>, words: &[&str]) -> anyhow::Result<String> {
-    stream.write_all(request(words).as_bytes()).await?;
+/// One command, and its reply if that is a bulk string. Any other must be `OK` or nil.
+pub async fn command(
+    stream: &mut BufStream<TcpStream>,
+    words: &[impl AsRef<[u8]> + Sync],
+) -> anyhow::Result<Option<Vec<u8>>> {
+    stream.write_all(&request(words)).await?;
     stream.flush().await?;
     let mut line = String::new();
     stream.read_line(&mut line).await?;
+    if matches!(line.trim_end(), "+OK" | "$-1") {
+        return Ok(None);
+    }
     let Some(length) = line.trim_end().strip_prefix('$') else { bail!("redis answered {line:?}") };
     let mut bytes = vec![0; length.parse::<usize>()? + 2];
     stream.read_exact(&mut bytes).await?;
     bytes.truncate(bytes.len() - 2);
-    Ok(String::from_utf8(bytes)?)
+    Ok(Some(bytes))
+}
+
+/// One command whose reply is a text.
+async fn ask(stream: &mut BufStream<TcpStream>, words: &[&str]) -> anyhow::Result<String> {
+    Ok(String::from_utf8(command(stream, words).await?.unwrap_or_default())?)
 }

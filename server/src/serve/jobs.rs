@@ -106,10 +106,8 @@ impl Jobs {
         for target in self.queues.targets {
             bulk.push(Publisher::new(app.clone(), target).job());
         }
-        if config.settles_payments {
-            bulk.push(self.workers.payments.job(app.clone()));
-            bulk.extend(app.stripe_job());
-        }
+        bulk.push(self.workers.payments.job(app.clone()));
+        bulk.extend(app.stripe_job());
         if let Some(mirror) = &ops.mirror {
             bulk.push(Job::on_every_node("mirror", mirror.clone().run()));
         }

@@ -11,7 +11,6 @@ use anyhow::{anyhow, ensure};
 
 use self::upload::{Form, Partner};
 use super::{Door, Load};
-use crate::aims;
 use crate::cpu_time::CpuTime;
 use crate::figures::Scale;
 use crate::http_load::Pace;
@@ -19,7 +18,7 @@ use crate::peers::Year;
 use crate::peers::postgres::{self, Postgres};
 use crate::peers::redis::{self, Redis};
 use crate::plot::{self, Bar};
-use crate::report::{Includes, medians, per_s, row, short, title};
+use crate::report::{Includes, figure, medians, per_s, row, short, title};
 use crate::stopwatch::{rate, timed};
 
 /// A year of these is a million nights.
@@ -55,7 +54,7 @@ fn memory(partner: &mut Partner) -> anyhow::Result<()> {
     let mib = sent.growth_bytes as f64 / f64::from(1 << 20);
     let remark = format!("resident memory grew by at most {mib:.0} MiB");
     row(&format!("{} lines", sent.lines), &per_s(rate(sent.lines, sent.time)), &remark);
-    aims::ARI_MEMORY.measured(mib);
+    figure("growth during a long upload, MiB", mib);
     Ok(())
 }
 
@@ -64,7 +63,7 @@ fn speed(door: &Door, partner: &mut Partner, scale: Scale, scratch: &Path) -> an
     let year = partner.year;
     let start = |_| runtime.block_on(Postgres::start(scratch, year.room_types, Year::NIGHTS));
     let postgres = postgres::installed().map(start).transpose()?;
-    let start = |program: &Path| runtime.block_on(Redis::start(program, scratch));
+    let start = |program: &Path| runtime.block_on(Redis::start(program, scratch, redis::SETTINGS));
     let redis = redis::installed("Redis").as_deref().map(start).transpose()?;
     // The nights exist before they are measured, as with the others.
     redis.as_ref().map(|redis| runtime.block_on(redis.write(year))).transpose()?;
@@ -97,17 +96,14 @@ fn speed(door: &Door, partner: &mut Partner, scale: Scale, scratch: &Path) -> an
 
 /// A peer that is not installed has a rate of 0.
 fn compare([lines, csv, ranges, postgres, redis]: [f64; 5]) -> std::io::Result<()> {
-    aims::ARI_LINES.measured(lines);
-    aims::ARI_RANGES.measured(ranges);
-    aims::ARI_CSV.measured(csv / lines);
+    figure("single-night lines/s in one stream", lines);
+    figure("room-nights/s as ranges of a year", ranges);
+    figure("CSV ÷ NDJSON", csv / lines);
     let mut bars = vec![Bar::ours("Holdfast, NDJSON", lines), Bar::ours("Holdfast, CSV", csv)];
-    for (name, peer, [by_lines, by_ranges]) in [
-        ("Redis, pipelined Lua", redis, aims::ARI_REDIS),
-        ("PostgreSQL, COPY + upsert", postgres, aims::ARI_POSTGRES),
-    ] {
+    for (name, peer) in [("Redis, pipelined Lua", redis), ("PostgreSQL, COPY + upsert", postgres)] {
         if peer > 0.0 {
-            by_lines.measured(lines / peer);
-            by_ranges.measured(ranges / peer);
+            figure(&format!("lines ÷ {name}"), lines / peer);
+            figure(&format!("ranges ÷ {name}"), ranges / peer);
             bars.push(Bar::other(name, peer));
         }
     }
@@ -145,6 +141,6 @@ fn beside_guests(door: &Door, partner: &mut Partner, scale: Scale) -> anyhow::Re
     // Against the best round alone: a stall there, as after freeing a body, would flatter us.
     let [_, beside] = medians(&rounds);
     let without = rounds.iter().map(|[without, _]| *without).fold(f64::MAX, f64::min);
-    aims::BESIDE_UPLOAD.measured(beside / without);
+    figure("hold p99 beside an upload ÷ without", beside / without);
     Ok(())
 }

@@ -15,13 +15,12 @@ use tokio::net::TcpStream;
 use tokio::runtime::{Builder, Runtime};
 
 use super::{CONNECTIONS, Door, Load, Measured, reserve_mib};
-use crate::aims;
 use crate::child::Child;
 use crate::figures::Scale;
 use crate::guests::holder;
 use crate::http_load::{Maker, Pace};
 use crate::machine::resident_bytes_of;
-use crate::report::{Includes, Latencies, big, medians, row, title};
+use crate::report::{Includes, Latencies, big, figure, medians, row, title};
 use crate::stopwatch::now;
 use crate::world::World;
 
@@ -44,13 +43,11 @@ pub fn run(scale: Scale, scratch: &Path) -> anyhow::Result<()> {
     setrlimit(Resource::Nofile, Rlimit { current: files, maximum: files })?;
     let runtime = Builder::new_multi_thread().worker_threads(1).enable_all().build()?;
     memory(scratch, &runtime, wanted)?;
-    for (listeners, aim) in
-        [(scale.of(FEW_LISTENERS), aims::LISTENER_DELAY), (wanted, aims::LISTENERS_DELAY)]
-    {
+    for listeners in [scale.of(FEW_LISTENERS), wanted] {
         let rounds =
             scale.rounds().map(|round| Ok([delay_p99_ms(scratch, listeners, scale, round)?]));
         let [median] = medians(&rounds.collect::<anyhow::Result<Vec<_>>>()?);
-        aim.measured(median);
+        figure(&format!("from a hold to one of {listeners} listeners, p99, ms"), median);
     }
     Ok(())
 }
@@ -93,7 +90,7 @@ fn memory(scratch: &Path, runtime: &Runtime, wanted: usize) -> anyhow::Result<()
         if streams.len() < wanted { "all that the limit of open files allows" } else { "" };
     row("idle listeners", &streams.len().to_string(), remark);
     row("resident bytes of each", &big(each as f64), "without the kernel's sockets");
-    aims::LISTENERS_MB.measured((each * LISTENERS) as f64 / 1e6);
+    figure("10,000 idle listeners, MB", (each * LISTENERS) as f64 / 1e6);
     Ok(())
 }
 

@@ -7,13 +7,12 @@ use anyhow::{anyhow, ensure};
 use holdfast_postgres::Postgres;
 
 use super::{Door, Load};
-use crate::aims;
 use crate::child::Child;
 use crate::cpu_time::CpuTime;
 use crate::figures::Scale;
 use crate::figures::mirror::{PATIENCE, SETTINGS};
 use crate::http_load::Pace;
-use crate::report::{medians, row};
+use crate::report::{figure, medians, row};
 use crate::stopwatch::now;
 use crate::world::World;
 
@@ -29,8 +28,8 @@ pub fn run(scale: Scale, scratch: &Path) -> anyhow::Result<()> {
         beside(scale, scratch, "mirror", mirrored, || wait_until_idle(&postgres))?;
     let remark = "in the node, until the mirror has caught up; here PostgreSQL runs at nice 19";
     row("processor time added to a hold", &format!("{added_us:.1} µs"), remark);
-    aims::BESIDE_MIRROR.measured(tail);
-    aims::RATE_BESIDE_MIRROR.measured(rate);
+    figure("hold p99 with the mirror ÷ without", tail);
+    figure("holds/s with the mirror ÷ without", rate);
     Ok(())
 }
 

@@ -16,11 +16,10 @@ use holdfast_engine::ids::BookingId;
 use holdfast_server::clock::wall_clock_ms;
 
 use super::{Door, Load, mirrored};
-use crate::aims;
 use crate::figures::Scale;
-use crate::guests::{Then, What};
+use crate::guests::Then;
 use crate::http_load::{Pace, Wire};
-use crate::report::{Includes, Latencies, medians, row, title};
+use crate::report::{Includes, Latencies, figure, medians, row, title};
 use crate::stopwatch::now;
 
 const BOOKINGS_PER_S: usize = 1_000;
@@ -52,8 +51,7 @@ pub fn run(scale: Scale, scratch: &Path) -> anyhow::Result<()> {
     };
     let door = start()?;
     // A hold comes before each booking.
-    let load =
-        Load { what: What::Any, then: Then::Book, pace: Pace::Open(2.0 * per_s as f64), time };
+    let load = Load { then: Then::Book, pace: Pace::Open(2.0 * per_s as f64), time };
     let mut rounds = Vec::new();
     for round in scale.rounds() {
         let measured = load.run(&door.server, &door.place())?;
@@ -74,12 +72,12 @@ pub fn run(scale: Scale, scratch: &Path) -> anyhow::Result<()> {
         }));
     }
     let [mail, webhook] = medians(&rounds);
-    aims::MAIL_LAG.measured(mail);
-    aims::WEBHOOK_LAG.measured(webhook);
+    figure("mail's lag at 1,000 bookings/s, p99, s", mail);
+    figure("webhook's lag at 1,000 bookings/s, p99, s", webhook);
     drop(door);
     let [tail, _, added_us] = mirrored::beside(scale, scratch, "outbox", start, || Ok(()))?;
     row("processor time added to a hold", &format!("{added_us:.1} µs"), "both read the whole feed");
-    aims::BESIDE_OUTBOX.measured(tail);
+    figure("hold p99 with mail and webhooks ÷ without", tail);
     Ok(())
 }
 

@@ -13,12 +13,11 @@ use holdfast_server::demo::HOTELS_DEFAULT;
 
 use self::visitor::{Visitor, between};
 use super::Measured;
-use crate::aims;
 use crate::child::Child;
 use crate::dice::Dice;
 use crate::figures::{Scale, durable};
 use crate::http_load::{Maker, Pace};
-use crate::report::{Includes, medians, row, title};
+use crate::report::{Includes, figure, medians, row, title};
 
 const PER_S: f64 = 200.0;
 const BROWSERS: u64 = 16;
@@ -58,7 +57,7 @@ pub fn run(scale: Scale, scratch: &Path) -> anyhow::Result<()> {
         let maker: Maker = Box::new(move |out, _| out.extend(&request));
         both_ms += timed(&server, vec![maker], (Pace::Closed, time), (1, name))?[0];
     }
-    aims::CALENDAR_PAGE.measured(both_ms);
+    figure("calendar page + nights, 20 room types, ms", both_ms);
     Ok(())
 }
 
@@ -100,8 +99,8 @@ fn searches(
         rounds.push(timed(server, makers, pace, (round, "search page"))?);
     }
     let [p50, p99] = medians(&rounds);
-    aims::SEARCH_PAGE_P50.measured(p50);
-    aims::SEARCH_PAGE_P99.measured(p99);
+    figure("search page at 200/s, p50, ms", p50);
+    figure("search page at 200/s, p99, ms", p99);
     Ok(())
 }
 

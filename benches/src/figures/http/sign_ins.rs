@@ -8,10 +8,9 @@ use std::time::Duration;
 use anyhow::{anyhow, ensure};
 
 use super::{Door, Load, Measured, reserve_mib};
-use crate::aims;
 use crate::figures::Scale;
 use crate::http_load::{Maker, Pace, Wire};
-use crate::report::{Includes, medians, per_s, row, title};
+use crate::report::{Includes, figure, medians, per_s, row, title};
 use crate::stopwatch::{now, rate};
 
 /// Sign-ins per second beside the holds.
@@ -54,8 +53,8 @@ pub fn run(scale: Scale, scratch: &Path) -> anyhow::Result<()> {
         rounds.push([alone, without, beside]);
     }
     let [alone, without, beside] = medians(&rounds);
-    aims::SIGN_INS.measured(alone / cores as f64);
-    aims::BESIDE_SIGN_INS.measured(beside / without);
+    figure("sign-ins per second and core", alone / cores as f64);
+    figure("hold p99 beside 5 sign-ins/s ÷ without", beside / without);
     Ok(())
 }
 

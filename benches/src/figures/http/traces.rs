@@ -12,11 +12,10 @@ use axum::routing::post;
 use tokio::runtime::Runtime;
 
 use super::{Door, Load, reserve_mib};
-use crate::aims;
 use crate::child::Child;
 use crate::cpu_time::CpuTime;
 use crate::figures::Scale;
-use crate::report::{Includes, medians, row, title};
+use crate::report::{Includes, figure, medians, row, title};
 
 const RATIO: f64 = 0.01;
 /// Short turns, so that both servers meet the same changes in the machine's speed.
@@ -57,7 +56,7 @@ pub fn run(scale: Scale, scratch: &Path) -> anyhow::Result<()> {
         rounds.push([traced / none]);
     }
     let [ratio] = medians(&rounds);
-    aims::TRACED.measured(ratio);
+    figure("time per hold with 1 % traced ÷ with none", ratio);
     Ok(())
 }
 

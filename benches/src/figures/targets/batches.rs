@@ -8,15 +8,12 @@ use holdfast_server::auth::Role;
 use tokio::task::JoinSet;
 
 use super::catalogue::{Catalogue, Size};
-use super::holds::{Holds, TTL_S, bodies, guest_count};
-use super::server::{RELEASED, Server};
-use super::{NO_REDIS, Setup, compare, measure};
+use super::holds::TTL_S;
+use super::server::Server;
+use super::{NO_REDIS, Setup, compare};
 use crate::aims;
 use crate::dice::Dice;
-use crate::figures::http::CONNECTIONS;
-use crate::guests::HOLDS_OF_A_GUEST;
-use crate::http_load::Pace;
-use crate::peers::{POSTGRES, Peer, REDIS_AND_VALKEY, Stay, Work};
+use crate::peers::{Peer, REDIS_AND_VALKEY, Stay, Work};
 use crate::report::{Includes, title};
 use crate::rounds::{Rounds, Sample};
 use crate::stopwatch::now;
@@ -28,25 +25,16 @@ const BATCHES_IN_FLIGHT: usize = 16;
 
 const BATCHES: &str = "batches";
 const FULL: &str = "full replies";
-const SINGLE: &str = "single holds";
 
 pub fn holds(setup: &Setup<'_>) -> anyhow::Result<()> {
     title("targets-batches", Includes::Http, &format!(
         "Holds of {CALLERS} concurrent callers of the Rust client, with an agent's token and a key for each hold. `batches`
-         has `Prefer: return=minimal`. Each peer runs at the fastest of its trials, in connections × depth. {RELEASED}
-         has {HOLDS_OF_A_GUEST} holds for each token, as in its own benchmark.",
+         has `Prefer: return=minimal`. Each peer runs at the fastest of its trials, in connections × depth.",
     ));
     let servers = setup.start(None, Size::FULL)?;
     let rounds = rounds(setup, &servers, Work::Hold)?;
-    let no_release = "no optimised build of it is named with --released";
-    for (aim, others, load, otherwise) in [
-        (aims::BATCH_RELEASED, &[RELEASED][..], SINGLE, no_release),
-        (aims::BATCH_REDIS, &REDIS_AND_VALKEY[..], BATCHES, NO_REDIS),
-        (aims::BATCH_POSTGRES, &[POSTGRES][..], BATCHES, "PostgreSQL is not installed"),
-    ] {
-        compare_both(aim, &servers, &rounds, rounds.fastest(others, load), otherwise);
-    }
-    Ok(rounds.plot("batches", "Holds in batches and pipelines", BATCHES)?)
+    compare_both(aims::BATCH_HOLDS, &servers, &rounds);
+    Ok(())
 }
 
 pub fn bookings(setup: &Setup<'_>) -> anyhow::Result<()> {
@@ -58,27 +46,20 @@ pub fn bookings(setup: &Setup<'_>) -> anyhow::Result<()> {
     );
     let servers = setup.start(None, Size::FULL)?;
     let rounds = rounds(setup, &servers, Work::Book)?;
-    let peer = rounds.fastest(&REDIS_AND_VALKEY, BATCHES);
-    compare_both(aims::BATCH_BOOKINGS, &servers, &rounds, peer, NO_REDIS);
+    compare_both(aims::BATCH_BOOKINGS, &servers, &rounds);
     Ok(())
 }
 
 /// Adds the row of a target, and below it the same ratio with full replies.
-fn compare_both(
-    aim: aims::Aim,
-    servers: &[Server],
-    rounds: &Rounds,
-    other: Option<f64>,
-    otherwise: &str,
-) {
-    compare(aim, servers, otherwise, &|name| Some(rounds.rate(name, BATCHES)? / other?));
+fn compare_both(aim: aims::Aim, servers: &[Server], rounds: &Rounds) {
+    let other = rounds.fastest(&REDIS_AND_VALKEY, BATCHES);
+    compare(aim, servers, NO_REDIS, &|name| Some(rounds.rate(name, BATCHES)? / other?));
     let full = servers.iter().filter_map(|server| Some(rounds.rate(server.name, FULL)? / other?));
     aims::remark("  that has `return=minimal`; with full replies", &Vec::from_iter(full));
 }
 
 fn rounds(setup: &Setup<'_>, servers: &[Server], work: Work) -> anyhow::Result<Rounds> {
     let time = setup.time();
-    let released = if work == Work::Hold { released(setup)? } else { None };
     let mut peers = Vec::new();
     for peer in Peer::installed(setup.scratch, work)? {
         peers.push((peer.best_pipeline(work, time / 4)?, peer));
@@ -106,26 +87,9 @@ fn rounds(setup: &Setup<'_>, servers: &[Server], work: Work) -> anyhow::Result<R
         for (shape, peer) in &peers {
             rounds.add(peer.name(), BATCHES, &peer.measure(work, *shape, time)?);
         }
-        if let Some((server, holds)) = &released {
-            let sample = measure(&server.child, holds.makers(CONNECTIONS), Pace::Closed, time)?;
-            rounds.add(RELEASED, SINGLE, &sample);
-        }
     }
     rounds.print_medians();
     Ok(rounds)
-}
-
-/// A server of the last release, and its guests.
-fn released(setup: &Setup<'_>) -> anyhow::Result<Option<(Server, Arc<Holds>)>> {
-    let Some(program) = setup.builds.released.as_deref() else { return Ok(None) };
-    let server = Server::start(RELEASED, Some(program), setup.scratch, None, Size::FULL)?;
-    let mut tokens = Vec::new();
-    for guest in 0..guest_count() / HOLDS_OF_A_GUEST {
-        let token = server.token(Role::Guest, &format!("guest-{guest}"))?;
-        tokens.extend(std::iter::repeat_n(token, HOLDS_OF_A_GUEST));
-    }
-    let holds = Holds::new(&Arc::from(tokens), bodies(&server.catalogue, TTL_S));
-    Ok(Some((server, holds)))
 }
 
 /// One load on one thread. Fails if a call does.

@@ -2,14 +2,12 @@
 
 use std::net::SocketAddr;
 
-use anyhow::{Context, ensure};
 use holdfast_engine::Night;
 use holdfast_engine::civil::LogTimeMs;
 use holdfast_sdk::HoldRequest;
 use holdfast_server::clock;
 
-use super::{post, text_field};
-use crate::http_load::Wire;
+use super::loader::Loader;
 use crate::peers::{ROOM_TYPES, ROOMS, Stay, Year};
 
 const ROOM_TYPES_PER_HOTEL: u32 = 5;
@@ -63,17 +61,12 @@ impl Catalogue {
         runtime.block_on(async {
             let mut tasks = Vec::new();
             for number in 0..CONNECTIONS {
-                let mut loader = Loader {
-                    wire: Wire::connect(address).await?,
-                    partner: partner.to_owned(),
-                    admin: admin.to_owned(),
-                    number,
-                    sent: 0,
-                };
+                let tokens = [partner, admin].map(str::to_owned);
+                let mut loader = Loader::connect(address, tokens, number).await?;
                 tasks.push(tokio::spawn(async move {
                     let mut offers = Vec::new();
                     for _ in (number..size.hotels).step_by(CONNECTIONS as usize) {
-                        offers.extend(loader.hotel(first, size.rooms).await?);
+                        offers.extend(add_hotel(&mut loader, first, size.rooms).await?);
                     }
                     anyhow::Ok(offers)
                 }));
@@ -85,11 +78,6 @@ impl Catalogue {
             let nights = (0..=Year::NIGHTS as u16).map(|it| first.plus(it).to_string()).collect();
             anyhow::Ok(Self { offers, first, nights })
         })
-    }
-
-    pub fn hotel_ids(&self) -> Vec<&str> {
-        let offers = self.offers.iter().step_by(ROOM_TYPES_PER_HOTEL as usize);
-        offers.map(|offer| offer.hotel.as_str()).collect()
     }
 
     /// Check-in and check-out.
@@ -118,63 +106,22 @@ impl Catalogue {
     }
 }
 
-/// One connection that creates hotels.
-struct Loader {
-    wire: Wire,
-    partner: String,
-    admin: String,
-    number: u32,
-    /// Numbers the idempotency keys and the bulk lines.
-    sent: u64,
-}
-
-impl Loader {
-    async fn hotel(&mut self, first: Night, rooms: u32) -> anyhow::Result<Vec<Offer>> {
-        let hotel = self.create("/v1/hotels", HOTEL).await?;
-        let last = first.plus(Year::NIGHTS as u16 - 1);
-        let mut offers = Vec::new();
-        let mut lines = String::new();
-        for nth in 0..ROOM_TYPES_PER_HOTEL {
-            let room_type =
-                self.create(&format!("/v1/hotels/{hotel}/room-types"), ROOM_TYPE).await?;
-            let path = format!("/v1/room-types/{room_type}/rate-plans");
-            let rate_plan = self.create(&path, RATE_PLAN).await?;
-            lines += &format!(
-                r#"{{"seq":{},"room_type":"{room_type}","rate_plan":"{rate_plan}","from":"{first}","to":"{last}","allotment":{rooms},"price":{}}}"#,
-                self.sent,
-                150_000 + nth * 20_000,
-            );
-            lines.push('\n');
-            offers.push(Offer { hotel: hotel.clone(), room_type, rate_plan });
-        }
-        let request = self.request(&format!("/v1/ari?source=loader-{}", self.number), &lines);
-        let results = self.send(&request.replace("/json", "/x-ndjson")).await?;
-        ensure!(results.contains(&format!(r#""applied":{ROOM_TYPES_PER_HOTEL},"#)), "{results}");
-        for path in
-            [format!("/v1/hotels/{hotel}/submit"), format!("/v1/admin/hotels/{hotel}/approve")]
-        {
-            self.create(&path, "").await?;
-        }
-        Ok(offers)
+async fn add_hotel(loader: &mut Loader, first: Night, rooms: u32) -> anyhow::Result<Vec<Offer>> {
+    let hotel = loader.create("/v1/hotels", HOTEL).await?;
+    let last = first.plus(Year::NIGHTS as u16 - 1);
+    let mut offers = Vec::new();
+    let mut lines = Vec::new();
+    for nth in 0..ROOM_TYPES_PER_HOTEL {
+        let room_type = loader.create(&format!("/v1/hotels/{hotel}/room-types"), ROOM_TYPE).await?;
+        let path = format!("/v1/room-types/{room_type}/rate-plans");
+        let rate_plan = loader.create(&path, RATE_PLAN).await?;
+        lines.push(format!(
+            r#"{{"seq":{},"room_type":"{room_type}","rate_plan":"{rate_plan}","from":"{first}","to":"{last}","allotment":{rooms},"price":{}}}"#,
+            loader.sent,
+            150_000 + nth * 20_000,
+        ));
+        offers.push(Offer { hotel: hotel.clone(), room_type, rate_plan });
     }
-
-    /// Returns the id in the reply.
-    async fn create(&mut self, path: &str, body: &str) -> anyhow::Result<String> {
-        let request = self.request(path, body);
-        let reply = self.send(&request).await?;
-        Ok(text_field(&reply, "id").context("a reply without an id")?.to_owned())
-    }
-
-    fn request(&mut self, path: &str, body: &str) -> String {
-        self.sent += 1;
-        let token = if path.starts_with("/v1/admin") { &self.admin } else { &self.partner };
-        let key = format!("loader-{}-{}", self.number, self.sent);
-        post(path, &format!("authorization: Bearer {token}\r\nidempotency-key: {key}\r\n"), body)
-    }
-
-    async fn send(&mut self, request: &str) -> anyhow::Result<String> {
-        let (status, reply) = self.wire.send(request.as_bytes()).await?;
-        ensure!((200..300).contains(&status), "the catalogue was refused with {status}: {reply}");
-        Ok(reply)
-    }
+    loader.open(&hotel, &lines).await?;
+    Ok(offers)
 }

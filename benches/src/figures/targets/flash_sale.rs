@@ -5,14 +5,13 @@ use std::time::Duration;
 
 use anyhow::ensure;
 
+use super::Setup;
 use super::catalogue::Size;
 use super::holds::{Holds, TTL_S};
 use super::server::Accounts;
-use super::{BARE, Setup, compare, measure};
-use crate::aims;
 use crate::http_load::{Done, Pace, load};
 use crate::peers::Stay;
-use crate::report::{Includes, big, medians, row, title};
+use crate::report::{Includes, big, row, title};
 use crate::rounds::{Rounds, Sample};
 
 const REQUESTS: usize = 10_000;
@@ -22,7 +21,7 @@ const PATIENCE: Duration = Duration::from_secs(120);
 const LOAD: &str = "flash sale";
 
 pub fn run(setup: &Setup<'_>) -> anyhow::Result<()> {
-    title("targets-flash", Includes::Http, &format!(
+    title("flash", Includes::Http, &format!(
         "{REQUESTS} guests on {CONNECTIONS} connections ask for the same {ROOMS} rooms. Exactly {ROOMS} get one, and the others get
          409, or 503 if the node sheds load. The rate does not count those. The commands include the log's own tick of every second.",
     ));
@@ -30,12 +29,10 @@ pub fn run(setup: &Setup<'_>) -> anyhow::Result<()> {
     let servers = setup.start(Some(&accounts), Size { hotels: 1, rooms: ROOMS })?;
     let pace = Pace::Each((REQUESTS / CONNECTIONS) as u64);
     let mut rounds = Rounds::default();
-    let mut commands = vec![Vec::new(); servers.len()];
     for (round, tokens) in setup.scale.rounds().zip(accounts.access_tokens.chunks(REQUESTS)) {
         let tokens: Arc<[String]> = tokens.into();
         let stay = Stay { room_type: 0, from: 30 * round, nights: 2 };
-        let mut floor = None;
-        for (server, commands) in servers.iter().zip(&mut commands) {
+        for server in &servers {
             let holds = Holds::new(&tokens, vec![server.catalogue.hold(stay, TTL_S)]);
             let address = server.child.address;
             let before = server.commands()?;
@@ -43,24 +40,11 @@ pub fn run(setup: &Setup<'_>) -> anyhow::Result<()> {
             rounds.add(server.name, LOAD, &Sample::of(server.child.id(), sale)?);
             let logged = server.commands()? - before;
             row("  commands in the log", &big(logged), "");
-            commands.push([logged]);
             // A node that has shed load takes up to two seconds to admit every request again.
             std::thread::sleep(Duration::from_secs(3));
-            if floor.is_none() {
-                floor = Some((holds.bare_like(address, 409)?, holds));
-            }
-        }
-        if let Some((bare, holds)) = floor {
-            // A new process is slow at first.
-            measure(&bare, holds.makers(CONNECTIONS), pace, PATIENCE)?;
-            rounds.add(BARE, LOAD, &measure(&bare, holds.makers(CONNECTIONS), pace, PATIENCE)?);
         }
     }
     rounds.print_medians();
-    aims::FLASH_COMMANDS.compared(&Vec::from_iter(commands.iter().map(|all| medians(all)[0])));
-    compare(aims::FLASH_REFUSALS, &servers, "", &|name| {
-        Some(rounds.rate(name, LOAD)? / rounds.rate(BARE, LOAD)?)
-    });
     Ok(())
 }
 

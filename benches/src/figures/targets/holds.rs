@@ -1,22 +1,13 @@
 //! Single holds by one guest after the other. All but their keys is ready before a load begins.
 
 use std::io::Write as _;
-use std::net::SocketAddr;
-use std::path::Path;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
-use std::time::Duration;
-
-use anyhow::ensure;
 
 use super::catalogue::Catalogue;
-use crate::child::Child;
 use crate::dice::Dice;
-use crate::figures::http::CONNECTIONS;
-use crate::http_load::{Maker, Wire};
+use crate::http_load::Maker;
 use crate::peers::Stay;
-use crate::rounds::Sample;
-use crate::wrk;
 
 /// The longest lifetime, so that no hold expires during the rounds. The peers expire none either.
 pub const TTL_S: u32 = 900;
@@ -50,8 +41,7 @@ pub fn write(out: &mut Vec<u8>, token: &str, number: usize, body: &str) {
     // Writing to memory cannot fail.
     let _ = write!(
         out,
-        "{HEAD}{token}\r\nidempotency-key: {}\r\ncontent-length: {}\r\n\r\n{body}",
-        wrk::FIRST_KEY + number,
+        "{HEAD}{token}\r\nidempotency-key: {number:016}\r\ncontent-length: {}\r\n\r\n{body}",
         body.len(),
     );
 }
@@ -73,33 +63,6 @@ impl Holds {
             makers.push(Box::new(move |out, _| holds.write_next(out)));
         }
         makers
-    }
-
-    /// A bare handler whose replies are as long as those of this server, which must have `status`.
-    pub fn bare_like(&self, address: SocketAddr, status: u16) -> anyhow::Result<Child> {
-        const SAMPLES: usize = 64;
-        let mut bytes = 0;
-        for _ in 0..SAMPLES {
-            let mut request = Vec::new();
-            self.write_next(&mut request);
-            let (answered, body) = Wire::once(address, &request)?;
-            ensure!(answered == status, "{answered}: {body}");
-            bytes += body.len();
-        }
-        Child::bare(bytes / SAMPLES)
-    }
-
-    /// The same requests, sent by `wrk`.
-    pub fn by_wrk(&self, server: &Child, time: Duration, scratch: &Path) -> anyhow::Result<Sample> {
-        let first = self.sent();
-        let unused = self.tokens.iter().cycle().skip(first % self.tokens.len());
-        let tokens: Vec<&str> = unused.take(self.tokens.len() / 3).map(String::as_str).collect();
-        let dir = wrk::prepare(&tokens, &self.bodies, scratch)?;
-        let send = || wrk::holds(dir.path(), server.address, CONNECTIONS, time, first);
-        let sample = Sample::of(server.id(), send)?;
-        // It does not count the requests that it abandons at the end.
-        self.advance(sample.count as usize + 2 * CONNECTIONS);
-        Ok(sample)
     }
 
     fn write_next(&self, out: &mut Vec<u8>) {

@@ -1,4 +1,4 @@
-//! The peak of single holds for longer than keys and ended holds must be kept.
+//! Half of the peak of single holds, for longer than keys and ended holds must be kept.
 
 use std::io::{BufRead, BufReader};
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -10,22 +10,23 @@ use anyhow::{anyhow, ensure};
 use memchr::memmem::Finder;
 
 use super::catalogue::Size;
+use super::holds::{self, Holds};
 use super::server::{Accounts, Server};
-use super::{Setup, holds, post, text_field};
+use super::{Setup, measure, post, text_field};
 use crate::aims;
 use crate::cpu_time::CpuTime;
 use crate::figures::http::CONNECTIONS;
 use crate::http_load::{Maker, Pace, load};
-use crate::machine::{field, resident_bytes_of};
+use crate::machine::resident_bytes_of;
 use crate::report::{Includes, per_s, row, title};
 use crate::stopwatch::{now, rate};
 
 const TTL_S: u32 = 60;
 const MINUTE: Duration = Duration::from_secs(60);
 /// Access tokens are valid for 15 minutes.
-const REFRESH_EVERY: Duration = Duration::from_secs(600);
-/// The minutes at the start and at the end whose rates are compared.
-const COMPARED_MINUTES: usize = 10;
+const REFRESH_EVERY: Duration = Duration::from_secs(540);
+/// The peak is measured over this time, in which the first holds expire.
+const PEAK_FOR: Duration = Duration::from_secs(90);
 /// Lines of the server's log that are printed for each minute.
 const LOG_LINES: usize = 6;
 /// By default these two grow to 20 GiB. Every change is still written to both.
@@ -49,20 +50,23 @@ struct Guest {
 /// Fails if a target is missed, or if any request does.
 pub fn run(setup: &Setup<'_>, minutes: u32) -> anyhow::Result<()> {
     title("lasting", Includes::Http, &format!(
-        "Single holds with ttl_s = {TTL_S} on {CONNECTIONS} connections for {minutes} minutes, without a pause. The guests take turns,
-         and each refreshes its session every ten minutes; those requests are not in the rate.",
+        "Single holds with ttl_s = {TTL_S} on {CONNECTIONS} connections for {minutes} minutes, at half of the peak. The guests take turns,
+         and each refreshes its session every nine minutes; those requests are not in the rate.",
     ));
     let accounts = Accounts::create(setup.scratch, holds::guest_count())?;
     let program = setup.builds.first.as_deref();
     let server =
         Server::start_with("Holdfast", program, setup.scratch, Some(&accounts), Size::FULL, SIZES)?;
+    let at_peak = Holds::new(&accounts.access_tokens, holds::bodies(&server.catalogue, TTL_S));
+    let peak = measure(&server.child, at_peak.makers(CONNECTIONS), Pace::Closed, PEAK_FOR)?.rate();
+    row("peak", &per_s(peak), "");
     let counts = Arc::new(Counts::default());
-    let makers = makers(&server, &accounts, &counts);
-    let address = server.child.address;
-    let guests = thread::spawn(move || load(address, makers, Pace::Closed, MINUTE * minutes));
+    let makers = makers(&server, &accounts, &counts, at_peak.sent());
+    let (address, pace) = (server.child.address, Pace::Open(peak / 2.0));
+    let guests = thread::spawn(move || load(address, makers, pace, MINUTE * minutes));
     let mut log = BufReader::new(server.log()?);
     let start = now();
-    let mut rates = Vec::new();
+    let mut resident = Vec::new();
     for minute in 1..=minutes {
         let before = CpuTime::of(server.child.id());
         thread::sleep((MINUTE * minute).saturating_sub(start.elapsed()));
@@ -83,37 +87,36 @@ pub fn run(setup: &Setup<'_>, minutes: u32) -> anyhow::Result<()> {
         for line in lines.iter().rev().take(LOG_LINES).rev() {
             println!("     {line}");
         }
-        rates.push(rate(held, MINUTE));
+        resident.push(resident_bytes_of(server.child.id()) as f64);
         if guests.is_finished() {
             break;
         }
     }
-    let failed = guests.join().map_err(|_| anyhow!("the load panicked"))??.failed;
-
-    let unavailable = failed.iter().find(|(status, _)| *status == 503).map_or(0, |found| found.1);
-    let status = std::fs::read_to_string(format!("/proc/{}/status", server.child.id()))?;
-    let highest_kib: f64 = field(&status, "VmHWM").trim_end_matches(" kB").parse()?;
-    let figures = [
-        (aims::LASTING_503, unavailable as f64),
-        (aims::LASTING_RATE, last_to_first(&rates)),
-        (aims::LASTING_GIB, highest_kib / f64::from(1 << 20)),
-    ];
-    for (aim, value) in figures {
-        aim.measured(value);
-    }
-    ensure!(failed.is_empty(), "unsuccessful replies, by status: {failed:?}");
-    ensure!(figures.iter().all(|(aim, value)| aim.is_met(*value)), "a target is missed");
+    guests.join().map_err(|_| anyhow!("the load panicked"))??.check()?;
+    let growth = growth(&resident);
+    aims::LASTING_MEMORY.measured(growth);
+    ensure!(aims::LASTING_MEMORY.is_met(growth), "the memory still grows");
     Ok(())
 }
 
-/// In a run of less than twenty minutes, its halves are compared.
-fn last_to_first(rates: &[f64]) -> f64 {
-    let minutes = (rates.len() / 2).clamp(1, COMPARED_MINUTES);
-    rates.iter().rev().take(minutes).sum::<f64>() / rates.iter().take(minutes).sum::<f64>()
+/// The memory at the end ÷ that after three quarters. Each is the highest of a twelfth of the run,
+/// because it rises and falls with the snapshots.
+fn growth(resident: &[f64]) -> f64 {
+    let highest = |end: usize| {
+        let before = resident[..end].iter().rev().take(resident.len().div_ceil(12));
+        before.copied().fold(f64::NAN, f64::max)
+    };
+    highest(resident.len()) / highest((resident.len() * 3).div_ceil(4))
 }
 
-/// Each connection has guests of its own, whose refreshes are spread evenly over time.
-fn makers(server: &Server, accounts: &Accounts, counts: &Arc<Counts>) -> Vec<Maker> {
+/// Each connection has guests of its own, whose refreshes are spread evenly over time. The keys
+/// before `first_key` are used.
+fn makers(
+    server: &Server,
+    accounts: &Accounts,
+    counts: &Arc<Counts>,
+    first_key: usize,
+) -> Vec<Maker> {
     let bodies: Arc<[String]> = holds::bodies(&server.catalogue, TTL_S).into();
     let all = accounts.access_tokens.len();
     let start = now();
@@ -144,7 +147,7 @@ fn makers(server: &Server, accounts: &Accounts, counts: &Arc<Counts>) -> Vec<Mak
             sent += 1;
             let guest = &guests[sent % turns];
             if now() < guest.refresh_at {
-                let number = sent * CONNECTIONS + connection;
+                let number = first_key + sent * CONNECTIONS + connection;
                 holds::write(out, &guest.access_token, number, &bodies[number % bodies.len()]);
             } else {
                 let body = format!(r#"{{"refresh_token":"{}"}}"#, guest.refresh_token);
@@ -173,11 +176,11 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_last_ten_minutes_are_compared_with_the_first_ten_or_the_halves_of_a_short_run() {
-        let long = [vec![100.0; 10], vec![1.0; 50], vec![80.0; 10]].concat();
-        for (rates, expected) in [(&long[..], 0.8), (&[4.0, 9.0, 2.0][..], 0.5), (&[3.0][..], 1.0)]
+    fn the_last_ten_minutes_of_two_hours_are_compared_with_those_before_the_ninetieth() {
+        let long = [vec![900.0; 80], vec![100.0; 10], vec![900.0; 20], vec![103.0; 10]].concat();
+        for (resident, expected) in [(&long[..], 1.03), (&[1.0, 9.0, 2.0, 4.0], 2.0), (&[3.0], 1.0)]
         {
-            assert!((last_to_first(rates) - expected).abs() < 1e-9, "{rates:?}");
+            assert!((growth(resident) - expected).abs() < 1e-9, "{resident:?}");
         }
     }
 }

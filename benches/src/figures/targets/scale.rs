@@ -2,8 +2,7 @@
 //!
 //! One size runs at a time, beside the smallest, with which its requests take turns.
 
-mod data;
-mod node;
+pub(super) mod data;
 mod reads;
 mod requests;
 
@@ -14,9 +13,9 @@ use anyhow::Context;
 use holdfast_postgres::Postgres;
 use holdfast_server::clock;
 
-use self::node::{Node, wait};
 use self::requests::{KINDS, Requests, WITH_TARGET};
 use super::Setup;
+use super::node::{Node, wait};
 use super::server::RELEASED;
 use crate::machine::{available_mib, resident_bytes_of};
 use crate::report::{Includes, medians, row, short, title};

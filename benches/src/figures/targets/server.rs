@@ -28,7 +28,7 @@ pub const RELEASED: &str = "e0886f9d";
 const LOG: &str = "stderr";
 const START_WITHIN: Duration = Duration::from_secs(300);
 const LOOK: Duration = Duration::from_millis(20);
-const TOKEN_TTL_S: u64 = 86_400;
+pub const TOKEN_TTL_S: u64 = 86_400;
 
 /// Every limit is active, but far away, and a connection may last for a day.
 pub const CONFIG: &str = "

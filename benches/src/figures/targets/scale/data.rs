@@ -10,10 +10,10 @@ use holdfast_server::clock;
 use holdfast_server::demo::load::{Clients, LANES, load};
 use holdfast_server::demo::{Demo, NIGHTS_DEFAULT, Settings};
 
-use super::node::Node;
 use crate::cpu_time::CpuTime;
 use crate::figures::targets::batches::callers;
 use crate::figures::targets::catalogue::{Catalogue, Size};
+use crate::figures::targets::node::Node;
 use crate::peers::Work;
 use crate::report::row;
 use crate::rounds::until_idle;

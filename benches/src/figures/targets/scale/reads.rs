@@ -6,10 +6,10 @@ use std::time::Duration;
 
 use anyhow::{anyhow, ensure};
 
-use super::node::Node;
 use super::requests::{Requests, maker};
 use super::with_learners;
 use crate::cpu_share::{CpuShare, pin};
+use crate::figures::targets::node::Node;
 use crate::http_load::{Pace, load};
 use crate::report::{medians, per_s, row};
 

@@ -10,7 +10,7 @@ use holdfast_server::auth::Role;
 use holdfast_server::clock;
 use serde_json::{Value, json};
 
-use super::node::Node;
+use crate::figures::targets::node::Node;
 use crate::figures::targets::{get, post};
 use crate::http_load::{Maker, Pace, Wire, load};
 

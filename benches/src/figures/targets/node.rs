@@ -1,17 +1,19 @@
-//! A `holdfast` process in a cluster of one voter, which can be restarted and get learners.
+//! A `holdfast` process in a cluster of one voter, which can be restarted and get more nodes.
 
 use std::fs;
 use std::path::{Path, PathBuf};
+use std::sync::Arc;
 use std::time::Duration;
 
 use anyhow::{Context, ensure};
+use holdfast_postgres::Postgres;
 use holdfast_server::auth::{Keys, Role};
 use holdfast_server::data_dir::{peek_operator, peek_signing};
 use serde_json::Value;
 
+use super::server::{AGENT_LIMITS, CONFIG, RELEASED, TOKEN_TTL_S};
+use super::{get, post};
 use crate::child::{Child, free_addresses};
-use crate::figures::targets::server::{AGENT_LIMITS, CONFIG};
-use crate::figures::targets::{get, post};
 use crate::http_load::Wire;
 use crate::stopwatch::now;
 
@@ -84,6 +86,34 @@ impl Node {
         Ok(Self { started_in: start.elapsed(), ..learner })
     }
 
+    /// Two more voters, with their directories beside this one's.
+    pub fn add_voters(&self) -> anyhow::Result<[Self; 2]> {
+        let voter = |id: u64| {
+            let node = self.add_learner(&self.dir.with_extension(id.to_string()), id)?;
+            let promote = || self.ops("POST", &format!("members/{id}/promote"), "");
+            wait(PATIENCE, || Ok(promote().is_ok()))?;
+            anyhow::Ok(node)
+        };
+        Ok([voter(2)?, voter(3)?])
+    }
+
+    /// Restarts it with a mirror, and returns how long that takes until it follows.
+    pub fn mirrored(self, postgres: &Postgres) -> anyhow::Result<(Self, Duration)> {
+        let node = self.restart(&postgres.section())?;
+        let start = now();
+        wait(Duration::MAX, || {
+            let mirror = node.ops("GET", "mirror", "")?;
+            ensure!(mirror["state"] != "failing", "{mirror}");
+            Ok(mirror["state"] == "following")
+        })?;
+        Ok((node, start.elapsed()))
+    }
+
+    /// Waits until its mirror has all changes, also those from before a resynchronisation.
+    pub fn until_mirrored(&self) -> anyhow::Result<()> {
+        wait(PATIENCE, || Ok(self.ops("GET", "mirror", "")?["lag_changes"] == 0)).map(drop)
+    }
+
     fn spawn(
         program: Option<&Path>,
         dir: &Path,
@@ -99,7 +129,7 @@ impl Node {
             1,
             address_of(voter)?,
         );
-        let limits = if dir.ends_with(super::RELEASED) { "" } else { AGENT_LIMITS };
+        let limits = if dir.ends_with(RELEASED) { "" } else { AGENT_LIMITS };
         let config = dir.join("holdfast.toml");
         fs::write(&config, [CONFIG, limits, SECTIONS, &cluster, sections].concat())?;
         let child = Child::serve(program, &config, &dir.join("data"), &dir.join("stderr"))?;
@@ -126,8 +156,19 @@ impl Node {
     }
 
     pub fn token(&self, role: Role, subject: &str) -> anyhow::Result<String> {
+        Ok(self.keys()?.mint(role, subject, TOKEN_TTL_S)?)
+    }
+
+    /// The tokens of so many guests.
+    pub fn guests(&self, count: usize) -> anyhow::Result<Arc<[String]>> {
+        let keys = self.keys()?;
+        let mint = |guest| keys.mint(Role::Guest, &format!("guest-{guest}"), TOKEN_TTL_S);
+        Ok((0..count).map(mint).collect::<Result<_, _>>()?)
+    }
+
+    fn keys(&self) -> anyhow::Result<Keys> {
         let (identity, seed) = peek_signing(&self.dir.join("data"))?;
-        Ok(Keys::new(&identity.cluster_id, &seed).mint(role, subject, 86_400)?)
+        Ok(Keys::new(&identity.cluster_id, &seed))
     }
 
     /// An operator's request, which must succeed.

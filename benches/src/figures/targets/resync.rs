@@ -1,0 +1,81 @@
+//! The mirror's resynchronisation, beside the least that PostgreSQL must do for the same rows.
+
+use std::time::Duration;
+
+use holdfast_postgres::Postgres;
+
+use super::Setup;
+use super::node::Node;
+use super::scale::data;
+use crate::aims;
+use crate::machine::resident_bytes_of;
+use crate::report::{Includes, row, short, title};
+use crate::stopwatch::timed;
+
+const HOTELS: usize = 2_000;
+const BOOKINGS: usize = 100_000;
+/// What a database of its own would have.
+pub const SETTINGS: &str =
+    "-c shared_buffers=2GB -c max_wal_size=8GB -c maintenance_work_mem=256MB";
+
+/// For each table of the state: its name and its primary key.
+const TABLES: &str = "SELECT relname, pg_get_constraintdef(k.oid) FROM pg_constraint k
+    JOIN pg_class t ON t.oid = conrelid WHERE contype = 'p' AND NOT relispartition
+    AND relnamespace = 'holdfast'::regnamespace AND relname !~ '^(audit_log|mirror_|refinery_)'";
+
+pub fn run(setup: &Setup<'_>) -> anyhow::Result<()> {
+    let (hotels, bookings) = (setup.scale.of(HOTELS), setup.scale.of(BOOKINGS));
+    title("targets-mirror", Includes::Fsync, &format!(
+        "{hotels} of the demo's hotels and {bookings} bookings in 500 more, into an empty mirror and then into the full one.
+         PostgreSQL alone copies the same rows from binary files into plain tables, and builds their primary keys.",
+    ));
+    if holdfast_postgres::installed().is_none() {
+        aims::MIRROR_FIRST.skipped("PostgreSQL is not installed");
+        return Ok(());
+    }
+    let dir = tempfile::tempdir_in(setup.scratch)?;
+    let node = Node::start(setup.builds.first.as_deref(), dir.path(), "")?;
+    data::hotels(&node, hotels)?;
+    data::bookings(&node, bookings)?;
+    node.ops("POST", "snapshot", "")?;
+    let node = node.restart("")?;
+    let alone = resident_bytes_of(node.child.id()) >> 20;
+    let postgres = Postgres::start_in(setup.scratch, SETTINGS);
+    let (node, first) = node.mirrored(&postgres)?;
+    let peak = node.peak_bytes()? as usize >> 20;
+    row(
+        "an empty mirror",
+        &short(first),
+        &format!("the node has {peak} MiB at most, and {alone} without a mirror"),
+    );
+    node.until_mirrored()?;
+    settle(&postgres);
+    let plain = plain(&postgres);
+    row("PostgreSQL alone", &short(plain), SETTINGS);
+    settle(&postgres);
+    let (again, status) = timed(|| node.ops("POST", "mirror/resync", ""));
+    status?;
+    row("a full mirror", &short(again), "");
+    aims::MIRROR_FIRST.measured(first.div_duration_f64(plain));
+    aims::MIRROR_AGAIN.measured(again.div_duration_f64(plain));
+    Ok(())
+}
+
+/// Does now what PostgreSQL would do during the next measurement.
+fn settle(postgres: &Postgres) {
+    postgres.psql("VACUUM ANALYZE");
+    postgres.psql("CHECKPOINT");
+}
+
+fn plain(postgres: &Postgres) -> Duration {
+    let mut load = "CREATE SCHEMA plain;".to_owned();
+    for (table, key) in postgres.psql(TABLES).lines().filter_map(|line| line.split_once('|')) {
+        let file = format!("'{}' (FORMAT binary)", postgres.dir().join(table).display());
+        postgres.psql(&format!("COPY (TABLE {table}) TO {file}"));
+        load += &format!(
+            "CREATE TABLE plain.{table} (LIKE {table}); COPY plain.{table} FROM {file};
+             ALTER TABLE plain.{table} ADD {key};"
+        );
+    }
+    timed(|| postgres.psql(&load)).0
+}

@@ -16,9 +16,10 @@ impl Audit {
             if self.work(move |store, _| store.read(span.after, &[])).await.is_err() {
                 while matches!(peers::fetch_one(self, &mut None).await, Ok(true)) {}
                 let is_repaired = self
-                    .work(
-                        move |store, _| Ok(store.has(span) && store.read(span.after, &[]).is_ok()),
-                    )
+                    .work(move |store, _| {
+                        super::trail::show_missing(store);
+                        Ok(store.has(span) && store.read(span.after, &[]).is_ok())
+                    })
                     .await?;
                 found.push(DamagedFile {
                     name: format!("{span}.{}", Segment::EXTENSION),

@@ -216,8 +216,13 @@ fn follow(store: &Store, node: &Node) -> Result<Position, Error> {
     }
     store.purge(now_ms)?;
     metrics::gauge!("holdfast_audit_bytes").set(store.bytes() as f64);
-    metrics::gauge!("holdfast_audit_missing_spans").set(store.missing().len() as f64);
+    show_missing(store);
     Ok(store.end())
+}
+
+/// The doctor reads this, also right after a scrub.
+pub(super) fn show_missing(store: &Store) {
+    metrics::gauge!("holdfast_audit_missing_spans").set(store.missing().len() as f64);
 }
 
 /// Adds changes from the feed until the segment is full or reaches `last`, or the feed ends.

@@ -83,8 +83,10 @@ impl Night {
     }
 }
 
-impl fmt::Display for Night {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+impl Night {
+    /// `2027-01-31`, in ASCII.
+    #[must_use]
+    pub fn ascii(self) -> [u8; 10] {
         let date = self.date();
         let mut text = *b"0000-00-00";
         let [thousands, hundreds, tens, ones, _, month_tens, month, _, day_tens, day] = &mut text;
@@ -102,7 +104,13 @@ impl fmt::Display for Night {
         ] {
             *digit += u8::try_from(value).unwrap_or(0);
         }
-        f.write_str(std::str::from_utf8(&text).unwrap_or_default())
+        text
+    }
+}
+
+impl fmt::Display for Night {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(std::str::from_utf8(&self.ascii()).unwrap_or_default())
     }
 }
 

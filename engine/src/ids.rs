@@ -53,10 +53,10 @@ pub fn mint(unix_ms: u64, group: u16, random: u128) -> u128 {
     time | version | high | variant | low | u128::from(group)
 }
 
-/// Writes the whole text at once, because each part of a text costs a call and possibly a copy.
-fn write_digits(value: u128, prefix: &str, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-    let mut text = [b'_'; PREFIX_MAX + LENGTH];
-    let (head, digits) = text.split_at_mut(PREFIX_MAX);
+/// The text of an id after its underscore, in ASCII.
+#[must_use]
+pub fn digits(value: u128) -> [u8; LENGTH] {
+    let mut digits = [0; LENGTH];
     let mut rest = value;
     for digit in digits.iter_mut().rev() {
         #[allow(clippy::cast_possible_truncation, clippy::indexing_slicing)]
@@ -66,6 +66,14 @@ fn write_digits(value: u128, prefix: &str, f: &mut fmt::Formatter<'_>) -> fmt::R
         }
         rest >>= 5;
     }
+    digits
+}
+
+/// Writes the whole text at once, because each part of a text costs a call and possibly a copy.
+fn write_digits(value: u128, prefix: &str, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+    let mut text = [b'_'; PREFIX_MAX + LENGTH];
+    let (head, tail) = text.split_at_mut(PREFIX_MAX);
+    tail.copy_from_slice(&digits(value));
     // The prefix ends one byte before the digits; the byte between them is the underscore.
     for (to, from) in head.iter_mut().rev().skip(1).zip(prefix.bytes().rev()) {
         *to = from;

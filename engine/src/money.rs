@@ -21,8 +21,9 @@ impl Currency {
 
     /// The code as text; `???` if its bytes are not UTF-8.
     #[must_use]
+    #[inline]
     pub fn code(&self) -> &str {
-        std::str::from_utf8(&self.0).unwrap_or("???")
+        if *self == Self::THB { "THB" } else { std::str::from_utf8(&self.0).unwrap_or("???") }
     }
 }
 

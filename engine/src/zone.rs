@@ -109,15 +109,8 @@ impl Zone {
     #[must_use]
     #[inline]
     pub fn last_instant(&self, night: Night, minute_of_day: u16) -> LogTimeMs {
-        if let Some(steady_s) = self.steady_s {
-            let local_ms =
-                u64::from(night.0) * DAY_MS + u64::from(minute_of_day.min(1_439)) * 60_000;
-            let at = LogTimeMs(local_ms.saturating_add_signed(-i64::from(steady_s) * 1_000));
-            if at >= STEADY_FROM {
-                return at;
-            }
-        }
-        self.resolve(night, minute_of_day, AmbiguousTimestamp::later)
+        self.steady_instant(night, minute_of_day)
+            .unwrap_or_else(|| self.resolve(night, minute_of_day, AmbiguousTimestamp::later))
     }
 
     /// The instant at which the local clock shows `minute_of_day` (0–1,439) on that date. If clocks
@@ -125,7 +118,16 @@ impl Zone {
     /// one.
     #[must_use]
     pub fn instant(&self, night: Night, minute_of_day: u16) -> LogTimeMs {
-        self.resolve(night, minute_of_day, AmbiguousTimestamp::compatible)
+        self.steady_instant(night, minute_of_day)
+            .unwrap_or_else(|| self.resolve(night, minute_of_day, AmbiguousTimestamp::compatible))
+    }
+
+    /// The instant of a local time, if the zone's offset no longer changes by then.
+    #[inline]
+    fn steady_instant(&self, night: Night, minute_of_day: u16) -> Option<LogTimeMs> {
+        let local_ms = u64::from(night.0) * DAY_MS + u64::from(minute_of_day.min(1_439)) * 60_000;
+        let at = LogTimeMs(local_ms.saturating_add_signed(-i64::from(self.steady_s?) * 1_000));
+        (at >= STEADY_FROM).then_some(at)
     }
 
     fn resolve(

@@ -8,6 +8,9 @@ use std::collections::BinaryHeap;
 use super::query::{Found, Query};
 use crate::ids::HotelId;
 
+/// Results for which a page has room from the start.
+const USUAL_PAGE_MAX: usize = 32;
+
 /// A page of a search.
 #[derive(Debug, Clone, Default)]
 pub struct Page {
@@ -66,12 +69,12 @@ impl Ord for ByKey {
 }
 
 impl Best {
-    pub(super) const fn of(query: &Query) -> Self {
+    pub(super) fn of(query: &Query) -> Self {
         let Query { limit, after, .. } = *query;
         Self {
             limit,
             after,
-            items: BinaryHeap::new(),
+            items: BinaryHeap::with_capacity(limit.min(USUAL_PAGE_MAX)),
             total: 0,
             behind: 0,
             ahead: false,

@@ -59,7 +59,9 @@ impl Reader {
             let lists = self.shared.places.for_budget(query.area, most);
             let (chunks, is_partial) = asked.within_budget(&lists, most);
             let ranked = nights.and_then(|nights| self.look_by_rank(asked, &chunks, &nights));
-            ranked.unwrap_or_else(|| self.look_at_all(asked, &chunks)).page(is_partial)
+            let page = ranked.unwrap_or_else(|| self.look_at_all(asked, &chunks)).page(is_partial);
+            self.shared.prefetch_found(&page.items);
+            page
         })
         .unwrap_or_default()
     }

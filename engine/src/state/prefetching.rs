@@ -18,6 +18,7 @@ use crate::ids::{
     HoldId, HotelId, HotelIx, RatePlanId, RatePlanIx, RoomTypeId, RoomTypeIx, UserId,
 };
 use crate::prefetch::{prefetch, prefetch_count, prefetch_lines};
+use crate::search::Found;
 use crate::stay::Stay;
 
 /// Commands prefetched together. Their lines (about 30 each) must fit into the two nearest caches.
@@ -265,6 +266,20 @@ impl Shared {
             self.hotels.prefetch_record::<8>(hotel.0);
             self.room_types.prefetch_record::<4>(room_type.0);
             self.rate_plans.prefetch_record::<4>(rate_plan.0);
+        }
+    }
+
+    /// Prefetches the records that the reply to a search shows.
+    pub(crate) fn prefetch_found(&self, found: &[Found]) {
+        for Found { hotel, offering, .. } in found {
+            self.hotels.prefetch(hotel.0);
+            self.room_types.prefetch(offering.room_type.0);
+            self.rate_plans.prefetch(offering.rate_plan.0);
+        }
+        for Found { hotel, offering, .. } in found {
+            self.hotels.prefetch_record::<8>(hotel.0);
+            self.room_types.prefetch_record::<4>(offering.room_type.0);
+            self.rate_plans.prefetch_record::<4>(offering.rate_plan.0);
         }
     }
 

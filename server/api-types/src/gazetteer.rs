@@ -15,6 +15,7 @@ mod table;
 use std::collections::HashMap;
 use std::sync::LazyLock;
 
+use holdfast_engine::catalogue::Hotel;
 use serde::Serialize;
 use utoipa::ToSchema;
 
@@ -164,6 +165,22 @@ impl Gazetteer {
             return vec![(Score::new(Match::Exact, Kind::Province, place.weight), place)];
         }
         self.index.search(&Query::new(text), &self.destinations)
+    }
+
+    /// The nearest town or beach that a hotel lies in.
+    #[must_use]
+    pub fn town_of(&self, hotel: &Hotel) -> Option<&Destination> {
+        let draft = &hotel.draft;
+        let point = (f64::from(draft.lat_e6) / 1e6, f64::from(draft.lon_e6) / 1e6);
+        self.destinations
+            .iter()
+            .filter(|it| {
+                it.province == draft.province && matches!(it.kind, Kind::City | Kind::Area)
+            })
+            .map(|town| (distance_km(point, (town.lat, town.lon)), town))
+            .filter(|(km, town)| *km <= town.radius_km)
+            .min_by(|(a, _), (b, _)| a.total_cmp(b))
+            .map(|(_, town)| town)
     }
 
     /// The town nearest to a point and its distance in kilometres.

@@ -133,7 +133,7 @@ pub struct OfferView {
     /// quote.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub party: Vec<RoomsView>,
-    /// The end of free cancellation. Present with a quote.
+    /// The end of free cancellation. Present with a quote, while cancelling is still free.
     #[serde(skip_serializing_if = "Option::is_none")]
     #[schema(value_type = Option<String>, format = DateTime)]
     pub free_cancellation_until: Option<Shown<Local>>,

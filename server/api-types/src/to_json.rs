@@ -8,7 +8,7 @@ use std::io::{self, Write};
 
 use compact_str::CompactString;
 use holdfast_engine::Night;
-use holdfast_engine::ids::{HoldId, HotelId, RatePlanId, RoomTypeId};
+use holdfast_engine::ids::{self, HoldId, HotelId, RatePlanId, RoomTypeId};
 use serde::Serialize;
 
 use crate::batch::{MinimalBooking, MinimalHold, MinimalQuote, Preferred};
@@ -116,32 +116,65 @@ fn write_members(object: &impl ToJson, json: &mut Vec<u8>) -> io::Result<()> {
     Ok(())
 }
 
-/// Types whose text has no character to escape.
-macro_rules! plain_texts {
+/// Writes a text that has no character to escape.
+#[inline]
+fn write_plain(parts: &[&[u8]], json: &mut Vec<u8>) -> io::Result<()> {
+    json.push(b'"');
+    parts.iter().for_each(|part| json.extend_from_slice(part));
+    json.write_all(b"\"")
+}
+
+macro_rules! ids {
     ($($name:ident),*) => {$(
         impl ToJson for Shown<$name> {
             fn write_json(&self, json: &mut Vec<u8>) -> io::Result<()> {
-                write!(json, "\"{}\"", self.0)
+                write_plain(&[$name::PREFIX.as_bytes(), b"_", &ids::digits(self.0.0)], json)
             }
         }
     )*};
 }
 
-plain_texts!(HoldId, HotelId, RatePlanId, RoomTypeId, Night, Local);
+ids!(HoldId, HotelId, RatePlanId, RoomTypeId);
+
+macro_rules! integers {
+    ($($name:ident),*) => {$(
+        impl ToJson for $name {
+            fn write_json(&self, json: &mut Vec<u8>) -> io::Result<()> {
+                json.write_all(itoa::Buffer::new().format(*self).as_bytes())
+            }
+        }
+    )*};
+}
+
+integers!(u8, u16, u32, usize, i64);
+
+impl ToJson for Shown<Night> {
+    fn write_json(&self, json: &mut Vec<u8>) -> io::Result<()> {
+        write_plain(&[&self.0.ascii()], json)
+    }
+}
+
+impl ToJson for Shown<Local> {
+    fn write_json(&self, json: &mut Vec<u8>) -> io::Result<()> {
+        json.push(b'"');
+        self.0.write_to(json)?;
+        json.write_all(b"\"")
+    }
+}
+
+impl ToJson for Card {
+    fn write_json(&self, json: &mut Vec<u8>) -> io::Result<()> {
+        json.write_all(self.json().as_bytes())
+    }
+}
 
 impl ToJson for bool {}
-impl ToJson for u8 {}
-impl ToJson for u16 {}
-impl ToJson for u32 {}
-impl ToJson for usize {}
-impl ToJson for i64 {}
 impl ToJson for f64 {}
 impl ToJson for str {}
 impl ToJson for String {}
 impl ToJson for HoldStatus {}
 impl ToJson for MealPlan {}
 impl ToJson for Penalty {}
-impl ToJson for Card {}
 impl ToJson for FxUsed {}
 impl ToJson for BookingView {}
 impl ToJson for MinimalBooking {}

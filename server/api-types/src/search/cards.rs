@@ -5,7 +5,7 @@
 //! invalidated.
 
 use std::ptr;
-use std::sync::{Arc, Weak};
+use std::sync::{Arc, OnceLock, Weak};
 
 use arc_swap::ArcSwapOption;
 use holdfast_engine::catalogue::Hotel;
@@ -14,6 +14,7 @@ use serde::{Serialize, Serializer};
 use serde_json::value::{RawValue, to_raw_value};
 
 use super::results::FoundHotel;
+use crate::gazetteer::{Destination, Gazetteer};
 use crate::language::Language;
 use crate::limits::{COVER_SIZES_MAX, HOTEL_CARDS_MAX};
 use crate::photo::Photo;
@@ -42,6 +43,9 @@ struct Written {
     of: Weak<Hotel>,
     edition: Option<Version>,
     json: Box<RawValue>,
+    /// Only pages ask for these.
+    cover: OnceLock<Option<Box<Photo>>>,
+    town: OnceLock<Option<&'static Destination>>,
 }
 
 impl Cards {
@@ -65,10 +69,27 @@ impl Cards {
             cover.iter_mut().for_each(|cover| cover.sizes.truncate(COVER_SIZES_MAX));
             // Serializing our own types cannot fail.
             let json = to_raw_value(&FoundHotel::of(hotel, language, cover)).unwrap_or_default();
-            let written = Arc::new(Written { of: Arc::downgrade(hotel), edition, json });
+            let (of, cover, town) = (Arc::downgrade(hotel), OnceLock::new(), OnceLock::new());
+            let written = Arc::new(Written { of, edition, json, cover, town });
             slot.store(Some(Arc::clone(&written)));
             written
         }))
+    }
+
+    /// The cover of the card's hotel, in all sizes.
+    pub fn cover<'a>(&self, card: &'a Card, hotel: &Hotel) -> Option<&'a Photo> {
+        card.0.cover.get_or_init(|| self.covers.cover(hotel).map(Box::new)).as_deref()
+    }
+}
+
+impl Card {
+    pub(crate) fn json(&self) -> &str {
+        self.0.json.get()
+    }
+
+    /// As [`Gazetteer::town_of`], for the card's hotel.
+    pub fn town(&self, hotel: &Hotel) -> Option<&'static Destination> {
+        *self.0.town.get_or_init(|| Gazetteer::get().town_of(hotel))
     }
 }
 

@@ -8,6 +8,7 @@ use std::collections::{BTreeMap, BTreeSet, HashMap, VecDeque};
 use std::pin::pin;
 use std::sync::Arc;
 
+use foldhash::fast::RandomState;
 use futures_util::StreamExt;
 use futures_util::future::BoxFuture;
 use futures_util::stream::FuturesUnordered;
@@ -131,7 +132,7 @@ struct Term<'a> {
     app: &'a App,
     /// Those that are ready, running, or waiting for a retry, and whether they have changed meanwhile.
     /// Each is looked at again afterwards.
-    busy: HashMap<BookingId, bool>,
+    busy: HashMap<BookingId, bool, RandomState>,
     ready: VecDeque<BookingId>,
     running: FuturesUnordered<BoxFuture<'a, Stepped>>,
     /// They gather while earlier ones are being recorded.
@@ -149,7 +150,7 @@ impl<'a> Term<'a> {
     fn new(app: &'a App) -> Self {
         Self {
             app,
-            busy: HashMap::new(),
+            busy: HashMap::default(),
             ready: VecDeque::new(),
             running: FuturesUnordered::new(),
             captured: Vec::new(),

@@ -2,7 +2,7 @@
 
 use std::fmt::Display;
 
-use holdfast_api_types::gazetteer::{Destination, Gazetteer, Kind, distance_km};
+use holdfast_api_types::gazetteer::{Destination, Gazetteer, Kind};
 use holdfast_api_types::language::Language;
 use holdfast_api_types::money::Money;
 use holdfast_engine::catalogue::Hotel;
@@ -56,17 +56,13 @@ pub fn rate_note(ctx: &PageContext, source: &str, date: impl Display) -> String 
 
 /// `Patong, Phuket`: the nearest town or beach that the hotel lies in, and its province.
 pub fn locality(ctx: &PageContext, hotel: &Hotel) -> String {
-    let draft = &hotel.draft;
-    let places = Gazetteer::get();
-    let point = (f64::from(draft.lat_e6) / 1e6, f64::from(draft.lon_e6) / 1e6);
-    let is_town = |it: &&Destination| {
-        it.province == draft.province && matches!(it.kind, Kind::City | Kind::Area)
-    };
-    let towns = places.destinations().iter().filter(is_town);
-    let towns = towns.map(|town| (distance_km(point, (town.lat, town.lon)), town));
-    let town = towns.filter(|(km, town)| *km <= town.radius_km).min_by(|a, b| a.0.total_cmp(&b.0));
-    let province = ctx.province(draft.province);
-    match town.map(|(_, town)| ctx.language.one_of(town.name_th, town.name_en)) {
+    locality_in(ctx, hotel, Gazetteer::get().town_of(hotel))
+}
+
+/// The same for a hotel whose town is known.
+pub fn locality_in(ctx: &PageContext, hotel: &Hotel, town: Option<&Destination>) -> String {
+    let province = ctx.province(hotel.draft.province);
+    match town.map(|town| ctx.language.one_of(town.name_th, town.name_en)) {
         Some(town) if town != province => format!("{town}, {province}"),
         _ => province.to_owned(),
     }

@@ -165,7 +165,8 @@ impl Card {
         let hotel = &one.hotel.draft;
         let offer = &item.offer;
         let kind = ctx.feature(words::property_type_word(hotel.property_type));
-        let mut about = format!("{kind} · {}", labels::locality(ctx, &one.hotel));
+        let locality = labels::locality_in(ctx, &one.hotel, item.hotel.town(&one.hotel));
+        let mut about = format!("{kind} · {locality}");
         if let Some(km) = item.distance_km {
             about += " · ";
             about += &ctx.t("{0} km from the centre").with(format_args!("{km:.1}"));
@@ -173,10 +174,12 @@ impl Card {
         let has = |word: &&str| words::amenity_bit(word).is_some_and(|it| hotel.amenities & it > 0);
         let highlights = HIGHLIGHTS.into_iter().filter(has).take(3);
         let has_meals = one.rate_plan.draft.meal_plan != MealPlan::RoomOnly;
+        let name = ctx.name(&hotel.name);
+        let cover = ctx.state.cards.cover(&item.hotel, &one.hotel);
         Self {
             href: trip.at(format_args!("/hotels/{}", one.hotel.id)),
-            name: ctx.name(&hotel.name).to_owned(),
-            photo: ctx.cover(&one.hotel),
+            name: name.to_owned(),
+            photo: cover.and_then(|cover| Photo::of(cover, ctx.language, name)),
             stars: hotel.stars,
             about,
             highlights: highlights.map(|it| ctx.feature(it)).collect::<Vec<_>>().join(" · "),

@@ -33,8 +33,8 @@ pub use self::class::Class;
 pub(crate) use self::shedding::Shedding;
 use crate::background::Background;
 use crate::limits::{
-    BUSY_LOOK_EVERY, BUSY_PERCENT, LANE_PLACES, LANE_QUEUE_MAX, LANE_WAIT_MAX, READS_NICE,
-    READS_PER_PROCESSOR, SHED_OTHERS_MIN,
+    BUSY_LOOK_EVERY, BUSY_PERCENT, FEW_PER_PROCESSOR, LANE_PLACES, LANE_QUEUE_MAX, LANE_WAIT_MAX,
+    READS_NICE, READS_PER_PROCESSOR, SHED_OTHERS_MIN,
 };
 
 /// The lanes of a node.
@@ -43,6 +43,8 @@ pub struct Lanes {
     long_reads: Lane,
     holds: Lane,
     bookings: Lane,
+    /// With more requests at work, short reads move to other threads too.
+    few: usize,
     /// For requests on the shared runtime.
     shared: Shedding,
     readers: Background,
@@ -95,6 +97,7 @@ impl Lanes {
             long_reads: lane(reads),
             holds: lane(holds),
             bookings: lane(bookings),
+            few: FEW_PER_PROCESSOR * processors(),
             shared: Shedding::default(),
             readers: Background::start("holdfast-read", READS_NICE)?,
             prompt_readers: Background::start("holdfast-read", 0)?,
@@ -108,23 +111,34 @@ impl Lanes {
         &self.bulk
     }
 
+    #[cfg(test)]
+    async fn enter(&self, class: Class) -> Result<LanePermit, Problem> {
+        self.enter_as(class, false).await
+    }
+
     /// Returns a place for a request, possibly after a short wait; 503 if there is none.
-    pub async fn enter(&self, class: Class) -> Result<LanePermit, Problem> {
+    ///
+    /// While the node has few requests at work, a short read stays on its thread: moving to another
+    /// and back would take much of its time.
+    pub async fn enter_as(&self, class: Class, is_short: bool) -> Result<LanePermit, Problem> {
         let lane = match class {
             Class::Read => &self.reads,
             Class::Hold => &self.holds,
             Class::Booking => &self.bookings,
         };
-        if self.shared.sheds(class) && self.are_others_at_work() {
+        // The long requests of a few clients make timers late too, although nothing queues behind them.
+        if self.shared.sheds(class) && self.at_work() >= SHED_OTHERS_MIN {
             return Err(shed(class));
         }
         let (permit, waited) = lane.enter().await.ok_or_else(|| shed(class))?;
-        let threads =
-            if class == Class::Read && (waited || lane.is_crowded() || lane.has_others().await) {
-                Some(self.aside().handle().clone())
-            } else {
-                None
-            };
+        let is_crowded = || lane.is_crowded() && !(is_short && self.at_work() <= self.few);
+        let moves = class == Class::Read
+            && (waited || is_crowded() || {
+                // Everything that is ready has its turn first, and is counted.
+                yield_now().await;
+                is_crowded() || lane.has_waiting()
+            });
+        let threads = moves.then(|| self.aside().handle().clone());
         Ok(LanePermit {
             class,
             place: waits::WorkPermit::new(Arc::clone(&lane.places), permit),
@@ -132,11 +146,10 @@ impl Lanes {
         })
     }
 
-    /// Whether other requests are at work. The long requests of a few clients make timers late too,
-    /// although nothing queues behind them.
-    fn are_others_at_work(&self) -> bool {
+    /// The requests of all classes that have a place.
+    fn at_work(&self) -> usize {
         let lanes = [&self.reads, &self.long_reads, &self.holds, &self.bookings];
-        lanes.into_iter().map(Lane::taken).sum::<usize>() >= SHED_OTHERS_MIN
+        lanes.into_iter().map(Lane::taken).sum()
     }
 
     fn aside(&self) -> &Background {
@@ -198,12 +211,9 @@ impl Lane {
         self.places.available_permits() < self.spare
     }
 
-    /// Whether others wait, after everything that is ready has had its turn. Moving to another
-    /// thread and back takes longer than many requests.
-    async fn has_others(&self) -> bool {
-        yield_now().await;
+    fn has_waiting(&self) -> bool {
         // Relaxed: as in `enter`.
-        self.is_crowded() || self.waiting.load(Ordering::Relaxed) > 0
+        self.waiting.load(Ordering::Relaxed) > 0
     }
 
     /// Returns a place, and whether it had to wait.
@@ -447,6 +457,23 @@ mod tests {
             let place = lanes.enter(Class::Read).await.ok().unwrap();
             assert_eq!(place.threads.is_some(), nth == processors());
             places.push(place);
+        }
+    }
+
+    #[tokio::test]
+    async fn a_short_read_stays_on_its_thread_until_reads_or_writes_crowd_the_node() {
+        for others in [Class::Read, Class::Hold, Class::Booking] {
+            let lanes = Lanes::open().unwrap();
+            let mut places = Vec::new();
+            for nth in 1..lanes.few {
+                let class = if nth <= processors() { Class::Read } else { others };
+                places.push(lanes.enter(class).await.ok().unwrap());
+            }
+            for moves in [false, true] {
+                let place = lanes.enter_as(Class::Read, true).await.ok().unwrap();
+                assert_eq!(place.threads.is_some(), moves, "{others:?}");
+                places.push(place);
+            }
         }
     }
 

@@ -184,6 +184,9 @@ pub const REQUEST_THREADS_MAX: usize = 32;
 /// on to the next without waiting to be woken.
 pub const READS_PER_PROCESSOR: usize = 32;
 
+/// Requests at work, for each processor, up to which a search runs on the thread of its connection.
+pub const FEW_PER_PROCESSOR: usize = 8;
+
 /// The `nice` value of the threads that run reads and bulk work.
 pub const READS_NICE: i32 = 10;
 

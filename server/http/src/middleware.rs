@@ -232,7 +232,8 @@ impl Inner {
         request: Request,
         handler: Route,
     ) -> Response {
-        let place = match self.state.lanes.enter(context.class).await {
+        let is_short = context.operation.is_some_and(ServedOperation::is_short);
+        let place = match self.state.lanes.enter_as(context.class, is_short).await {
             Ok(place) => place,
             Err(problem) => return problem.into_response(),
         };

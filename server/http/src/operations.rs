@@ -7,6 +7,7 @@ use std::collections::HashMap;
 use std::sync::OnceLock;
 use std::time::Duration;
 
+use foldhash::fast::RandomState;
 use holdfast_marketplace::origin::OperationCode;
 use holdfast_marketplace::permissions::Operation;
 use holdfast_telemetry::recorder;
@@ -19,7 +20,7 @@ use crate::limits::{FILE_REQUEST_TIMEOUT, REQUEST_TIMEOUT};
 use crate::query::known::Known;
 
 /// Every operation, by its path.
-pub struct Operations(HashMap<&'static str, Vec<ServedOperation>>);
+pub struct Operations(HashMap<&'static str, Vec<ServedOperation>, RandomState>);
 
 /// An operation with what the middleware needs of it for every request.
 pub struct ServedOperation {
@@ -49,7 +50,7 @@ impl Operations {
     pub fn new(routes: &Known) -> Self {
         // Handles that are created before the recorder would record nothing.
         recorder::metrics();
-        let mut all = Self(HashMap::new());
+        let mut all = Self(HashMap::default());
         for operation in Operation::ALL {
             all.0.entry(operation.path()).or_default().push(ServedOperation::new(*operation));
         }
@@ -79,6 +80,12 @@ impl ServedOperation {
             timeout: if takes_file(path) { FILE_REQUEST_TIMEOUT } else { REQUEST_TIMEOUT },
             meters: Meters::default(),
         }
+    }
+
+    /// Whether it is one of the reads that make most of the traffic, and take well under a millisecond.
+    /// The search of a large area moves to another thread by itself.
+    pub fn is_short(&self) -> bool {
+        matches!(self.name, Operation::Search | Operation::GetOffers)
     }
 
     /// Counts a request that was answered with `status` after `elapsed`.

@@ -58,7 +58,7 @@ impl Known {
         let Some((_, known)) = call else { return Ok(()) };
         // A handler that does not name `lang` does not read it either, so it is checked below.
         let is_named = |name: &str| known.iter().any(|one| one == name);
-        if form_urlencoded::parse(query.as_bytes()).all(|(name, _)| is_named(&name)) {
+        if query.split('&').all(|pair| is_named(pair.split_once('=').map_or(pair, |it| it.0))) {
             return Ok(());
         }
         let pairs = Pairs::of(query);

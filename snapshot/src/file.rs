@@ -23,7 +23,7 @@ pub struct SyncedFile {
     unfinished: PathBuf,
     name: PathBuf,
     /// Bytes since the last sync.
-    unsynced: u64,
+    unsynced: usize,
     committed: bool,
 }
 
@@ -61,11 +61,12 @@ impl Drop for SyncedFile {
 
 impl Write for SyncedFile {
     fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
-        let written = self.file.write(bytes)?;
-        self.unsynced = self.unsynced.saturating_add(u64::try_from(written).unwrap_or(u64::MAX));
         if self.unsynced >= SYNC_BYTES {
             self.sync()?;
         }
+        let room = SYNC_BYTES.saturating_sub(self.unsynced);
+        let written = self.file.write(bytes.get(..room).unwrap_or(bytes))?;
+        self.unsynced = self.unsynced.saturating_add(written);
         Ok(written)
     }
 
@@ -93,4 +94,45 @@ pub fn replace_private(name: &Path, bytes: &[u8]) -> io::Result<()> {
     file.write_all(bytes)?;
     file.sync_all()?;
     MACHINE.rename_synced(&unfinished, name)
+}
+
+#[cfg(test)]
+mod tests {
+    use std::sync::mpsc::{Sender, channel};
+
+    use super::*;
+
+    /// Reports what each sync has covered.
+    struct Disk(Vec<u8>, Sender<Vec<u8>>);
+
+    impl Write for Disk {
+        fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
+            self.0.write(bytes)
+        }
+
+        fn flush(&mut self) -> io::Result<()> {
+            Ok(())
+        }
+    }
+
+    impl Durable for Disk {
+        fn sync(&mut self) -> io::Result<()> {
+            self.1.send(std::mem::take(&mut self.0)).map_err(io::Error::other)
+        }
+    }
+
+    #[test]
+    fn one_large_write_is_synced_in_pieces() {
+        let dir = tempfile::tempdir().unwrap();
+        let (sender, synced) = channel();
+        let mut file = SyncedFile::create(MACHINE, &dir.path().join("large")).unwrap();
+        file.file = BufWriter::new(Box::new(Disk(Vec::new(), sender)));
+        let bytes = Vec::from_iter((0..=250).cycle().take(2 * SYNC_BYTES + 7));
+        file.write_all(&bytes[..5]).unwrap();
+        file.write_all(&bytes[5..]).unwrap();
+        file.commit().unwrap();
+        let pieces = Vec::from_iter(synced.try_iter());
+        assert_eq!(Vec::from_iter(pieces.iter().map(Vec::len)), [SYNC_BYTES, SYNC_BYTES, 7]);
+        assert!(pieces.concat() == bytes);
+    }
 }

@@ -10,8 +10,8 @@ pub const HEAD_BYTES_MAX: usize = 2 << 20;
 pub const BLOCKS_AHEAD: usize = 4;
 /// Threads that decode a snapshot: one for each processor, up to this.
 pub const LOAD_THREADS_MAX: usize = 32;
-/// Bytes after which written data is synced, so that no sync takes long.
-pub const SYNC_BYTES: u64 = 32 << 20;
+/// Bytes after which written data is synced. The log's own syncs wait behind them on the disk.
+pub const SYNC_BYTES: usize = 2 << 20;
 /// Snapshots kept on disk: the newest, and the one before it, which may still be read.
 pub const SNAPSHOTS_KEPT: usize = 2;
 /// Longest segment of a backed-up log, in bytes of entries: `SEGMENT_BYTES` and one more entry.

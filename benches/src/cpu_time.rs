@@ -10,6 +10,8 @@ use std::time::Duration;
 pub struct CpuTime {
     /// Includes threads that have ended.
     total: Duration,
+    /// The kernel's part of it.
+    system: Duration,
     threads: BTreeMap<String, Duration>,
 }
 
@@ -24,10 +26,12 @@ impl CpuTime {
         for process in processes {
             let process = Path::new("/proc").join(process.to_string());
             let tasks = fs::read_dir(process.join("task")).into_iter().flatten().flatten();
-            for (name, time) in tasks.filter_map(|task| read(&task.path())) {
-                *used.threads.entry(name).or_default() += time;
+            for (name, [user, system]) in tasks.filter_map(|task| read(&task.path())) {
+                *used.threads.entry(name).or_default() += user + system;
             }
-            used.total += read(&process).unwrap_or_default().1;
+            let (_, [user, system]) = read(&process).unwrap_or_default();
+            used.total += user + system;
+            used.system += system;
         }
         used
     }
@@ -38,6 +42,7 @@ impl CpuTime {
 
     pub fn since(mut self, before: &Self) -> Self {
         self.total = self.total.saturating_sub(before.total);
+        self.system = self.system.saturating_sub(before.system);
         for (name, time) in &mut self.threads {
             *time = time.saturating_sub(before.threads.get(name).copied().unwrap_or_default());
         }
@@ -49,13 +54,15 @@ impl CpuTime {
         each_us(self.total, requests)
     }
 
-    /// `31.0 µs (door 22.1, raft 5.2, …)`, without threads that did next to nothing.
+    /// `31.0 µs (door 22.1, raft 5.2, …; of all, kernel 9.0)`, without threads that did next to nothing.
     pub fn each(&self, requests: u64) -> String {
         let busy = self.threads.iter().filter(|(_, time)| **time * 100 > self.total);
         let parts = busy.map(|(name, time)| {
             format!("{} {:.1}", name.trim_start_matches("holdfast-"), each_us(*time, requests))
         });
-        format!("{:.1} µs ({})", self.each_us(requests), parts.collect::<Vec<_>>().join(", "))
+        let parts = parts.collect::<Vec<_>>().join(", ");
+        let kernel = each_us(self.system, requests);
+        format!("{:.1} µs ({parts}; of all, kernel {kernel:.1})", self.each_us(requests))
     }
 }
 
@@ -63,11 +70,12 @@ fn each_us(time: Duration, requests: u64) -> f64 {
     time.as_secs_f64() * 1e6 / requests.max(1) as f64
 }
 
-/// The name and the time of a process or a thread.
-fn read(dir: &Path) -> Option<(String, Duration)> {
+/// The name of a process or a thread, and its user and system time.
+fn read(dir: &Path) -> Option<(String, [Duration; 2])> {
     let text = fs::read_to_string(dir.join("stat")).ok()?;
     let (name, rest) = text.split_once('(')?.1.rsplit_once(") ")?;
     // Fields 14 and 15 of proc_pid_stat(5), in ticks of 10 ms.
-    let ticks = rest.split(' ').skip(11).take(2).filter_map(|field| field.parse::<u64>().ok());
-    Some((name.to_owned(), Duration::from_millis(ticks.sum::<u64>() * 10)))
+    let mut fields = rest.split(' ').skip(11);
+    let mut next = || Some(Duration::from_millis(fields.next()?.parse::<u64>().ok()? * 10));
+    Some((name.to_owned(), [next()?, next()?]))
 }

@@ -8,16 +8,17 @@ pub mod shop;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-use self::postgres::Postgres;
 use self::redis::Redis;
 use crate::dice::{Dice, IS_TRAINING};
 use crate::http_load::{Pace, runtime};
 use crate::report::{per_s, row};
-use crate::rounds::Sample;
+use crate::rounds::{Sample, until_disk_is_idle};
 
 /// Every database has this many room types, each with [`ROOMS`] on every night of a year.
 pub const ROOM_TYPES: u32 = 2_500;
 pub const ROOMS: u32 = 400;
+/// The lifetime of a hold that is not booked, in seconds. So nearly all holds of a round also expire in it.
+pub const EXPIRY_S: u32 = 1;
 
 pub const REDIS_AND_VALKEY: [&str; 2] = ["Redis", "Valkey"];
 pub const POSTGRES: &str = "PostgreSQL";
@@ -49,24 +50,19 @@ pub enum Work {
 pub struct Shape {
     pub connections: usize,
     pub depth: usize,
-    /// PostgreSQL always has [`Pace::Closed`].
     pub pace: Pace,
 }
 
-/// A database that makes holds.
-pub enum Peer {
-    /// It starts afresh for every load.
-    Redis {
-        name: &'static str,
-        program: PathBuf,
-        scratch: PathBuf,
-    },
-    Postgres(Box<Postgres>),
+/// Redis or Valkey. It starts afresh for every load.
+pub struct Peer {
+    pub name: &'static str,
+    program: PathBuf,
+    scratch: PathBuf,
 }
 
 impl Peer {
-    /// Those that this machine has and that do this work. Prints a row for each.
-    pub fn installed(scratch: &Path, work: Work) -> anyhow::Result<Vec<Self>> {
+    /// Those that this machine has. Prints a row for each.
+    pub fn installed(scratch: &Path) -> anyhow::Result<Vec<Self>> {
         let mut peers = Vec::new();
         if *IS_TRAINING {
             return Ok(peers);
@@ -74,53 +70,30 @@ impl Peer {
         for name in REDIS_AND_VALKEY {
             if let Some(program) = redis::installed(name) {
                 row(&format!("{name} {}", redis::version(&program)?), "", redis::SETTINGS);
-                peers.push(Self::Redis { name, program, scratch: scratch.to_owned() });
+                peers.push(Self { name, program, scratch: scratch.to_owned() });
             } else {
                 row(name, "SKIPPED", "it is not installed");
             }
         }
-        if work == Work::Hold && postgres::installed().is_some() {
-            let runtime = runtime()?;
-            let postgres = runtime.block_on(Postgres::start(scratch, ROOM_TYPES, Year::NIGHTS))?;
-            row(&runtime.block_on(postgres.version())?, "", postgres::SETTINGS);
-            peers.push(Self::Postgres(Box::new(postgres)));
-        } else if work == Work::Hold {
-            row(POSTGRES, "SKIPPED", "it is not installed");
-        }
         Ok(peers)
-    }
-
-    pub fn name(&self) -> &'static str {
-        match self {
-            Self::Redis { name, .. } => name,
-            Self::Postgres(_) => POSTGRES,
-        }
     }
 
     /// Runs a load from one thread. Fails unless the database has stored all that it has answered.
     pub fn measure(&self, work: Work, shape: Shape, time: Duration) -> anyhow::Result<Sample> {
-        let runtime = runtime()?;
-        match self {
-            Self::Redis { program, scratch, .. } => {
-                let redis = runtime.block_on(Redis::start(program, scratch, redis::SETTINGS))?;
-                runtime.block_on(redis.load(work, shape, time))
-            }
-            Self::Postgres(postgres) => runtime.block_on(postgres.load(shape, time)),
-        }
+        until_disk_is_idle();
+        runtime()?.block_on(async {
+            let redis = Redis::start(&self.program, &self.scratch, redis::SETTINGS).await?;
+            redis.load(work, shape, time).await
+        })
     }
 
     /// Tries some depths for `time` each, and returns the fastest.
     pub fn best_pipeline(&self, work: Work, time: Duration) -> anyhow::Result<Shape> {
-        // Deep transactions wait for each other's locks.
-        let shapes = match self {
-            Self::Redis { .. } => [(16, 16), (16, 64), (8, 512)],
-            Self::Postgres(_) => [(16, 16), (8, 64), (4, 256)],
-        };
         let mut best = (0.0, Shape { connections: 1, depth: 1, pace: Pace::Closed });
-        for (connections, depth) in shapes {
+        for (connections, depth) in [(16, 16), (16, 64), (8, 512)] {
             let shape = Shape { connections, depth, pace: Pace::Closed };
             let rate = self.measure(work, shape, time)?.rate();
-            row(&format!("trial: {}, {connections} × {depth}", self.name()), &per_s(rate), "");
+            row(&format!("trial: {}, {connections} × {depth}", self.name), &per_s(rate), "");
             if rate > best.0 {
                 best = (rate, shape);
             }

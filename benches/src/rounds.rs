@@ -9,6 +9,7 @@ use crate::stopwatch::{now, rate};
 /// A process is idle if it uses at most a tenth of a processor for this long.
 const IDLE_FOR: Duration = Duration::from_millis(100);
 const IDLE_WITHIN: Duration = Duration::from_secs(60);
+const DISK_SETTLES_IN: Duration = Duration::from_millis(500);
 
 /// What one load did, and what it cost the server.
 #[derive(Default)]
@@ -18,6 +19,8 @@ pub struct Sample {
     pub time: Duration,
     pub p99: Option<Duration>,
     pub cpu: CpuTime,
+    /// What it cost this process, if that was measured.
+    pub client: Option<CpuTime>,
     /// How long the server stayed busy after its last answer.
     pub afterwards: Duration,
 }
@@ -26,10 +29,11 @@ impl Sample {
     /// Runs a load against this process. Work that the process puts off is in its processor time,
     /// and is over before the next load begins.
     pub fn of(process: u32, load: impl FnOnce() -> anyhow::Result<Self>) -> anyhow::Result<Self> {
-        let before = CpuTime::of(process);
+        let (before, own) = (CpuTime::of(process), CpuTime::of(std::process::id()));
         let sample = load()?;
+        let client = Some(CpuTime::of(std::process::id()).since(&own));
         let afterwards = until_idle(process);
-        Ok(Self { cpu: CpuTime::of(process).since(&before), afterwards, ..sample })
+        Ok(Self { cpu: CpuTime::of(process).since(&before), client, afterwards, ..sample })
     }
 
     pub fn rate(&self) -> f64 {
@@ -48,6 +52,13 @@ pub fn until_idle(process: u32) -> Duration {
             return busy;
         }
     }
+}
+
+/// Waits until the disk has written and discarded what the previous load has left, which would
+/// otherwise stall the next server's syncs.
+pub fn until_disk_is_idle() {
+    rustix::fs::sync();
+    std::thread::sleep(DISK_SETTLES_IN);
 }
 
 /// The medians of one load.
@@ -74,7 +85,9 @@ impl Rounds {
         let p99_s = sample.p99.map_or(f64::NAN, |p99| p99.as_secs_f64());
         rounds.push([sample.rate(), sample.cpu.each_us(sample.count), p99_s]);
         let p99 = sample.p99.map_or_else(String::new, |p99| format!("; p99 {}", short(p99)));
-        let remark = format!("server {}{p99}", sample.cpu.each(sample.count));
+        let client = sample.client.as_ref().map(|cpu| cpu.each_us(sample.count));
+        let client = client.map_or_else(String::new, |us| format!("; client {us:.1} µs"));
+        let remark = format!("server {}{client}{p99}", sample.cpu.each(sample.count));
         row(&format!("round {}: {name}", rounds.len()), &per_s(sample.rate()), &remark);
     }
 

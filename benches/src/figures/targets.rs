@@ -29,6 +29,7 @@ use crate::child::Child;
 use crate::http_load::{Done, Maker, Pace, load};
 use crate::rounds::Sample;
 
+const FIRST: &str = "Holdfast";
 const NO_REDIS: &str = "neither redis-server nor valkey-server is installed";
 
 /// What all groups share.
@@ -73,24 +74,29 @@ pub fn run(
 impl Setup<'_> {
     /// The length of one load.
     fn time(&self) -> Duration {
-        Duration::from_secs(if self.scale.quick { 1 } else { 2 })
+        Duration::from_secs(if self.scale.quick { 2 } else { 10 })
     }
 
-    /// A server of the first build, and one of the second if there is one.
-    fn start(&self, accounts: Option<&Accounts>, size: Size) -> anyhow::Result<Vec<Server>> {
-        let Builds { first, beside, .. } = self.builds;
-        let mut servers =
-            vec![Server::start("Holdfast", first.as_deref(), self.scratch, accounts, size)?];
-        if let Some(beside) = beside.as_deref() {
-            servers.push(Server::start("Holdfast 2", Some(beside), self.scratch, accounts, size)?);
-        }
-        Ok(servers)
+    /// The name of the first build, and of the second if there is one.
+    fn names(&self) -> impl Iterator<Item = &'static str> {
+        [FIRST].into_iter().chain(self.builds.beside.as_ref().map(|_| "Holdfast 2"))
+    }
+
+    /// A new server of the build with this name.
+    fn start(
+        &self,
+        name: &'static str,
+        accounts: Option<&Accounts>,
+        size: Size,
+    ) -> anyhow::Result<Server> {
+        let program = if name == FIRST { &self.builds.first } else { &self.builds.beside };
+        Server::start(name, program.as_deref(), self.scratch, accounts, size)
     }
 }
 
 /// Adds a row to the table with a figure for each build, or with the reason why there is none.
-fn compare(aim: Aim, servers: &[Server], otherwise: &str, figure: &dyn Fn(&str) -> Option<f64>) {
-    match servers.iter().map(|server| figure(server.name)).collect::<Option<Vec<_>>>() {
+fn compare(aim: Aim, setup: &Setup<'_>, otherwise: &str, figure: &dyn Fn(&str) -> Option<f64>) {
+    match setup.names().map(figure).collect::<Option<Vec<_>>>() {
         Some(figures) => aim.compared(&figures),
         None => aim.skipped(otherwise),
     }

@@ -6,14 +6,14 @@ use std::io::Write as _;
 use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
-use anyhow::{bail, ensure};
+use anyhow::{Context, bail, ensure};
 use tokio::io::{AsyncBufReadExt, AsyncReadExt, AsyncWriteExt, BufStream};
 use tokio::net::TcpStream;
 use tokio::task::JoinSet;
 
-use super::{ROOM_TYPES, ROOMS, Shape, Stay, Work, Year};
+use super::{EXPIRY_S, ROOM_TYPES, ROOMS, Shape, Stay, Work, Year};
 use crate::child::free_addresses;
 use crate::cpu_time::CpuTime;
 use crate::dice::Dice;
@@ -25,7 +25,12 @@ use crate::stopwatch::now;
 
 const HOLD_SCRIPT: &str = include_str!("redis/hold.lua");
 const CONFIRM_SCRIPT: &str = include_str!("redis/confirm.lua");
-/// What both scripts answer if they succeed.
+const SWEEP_SCRIPT: &str = include_str!("redis/sweep.lua");
+/// The pause after a sweep that has left no expired hold.
+const SWEEP_EVERY: Duration = Duration::from_millis(10);
+/// Lua takes fewer than 8,000 arguments.
+const SWEEP_MAX: usize = 7_000;
+/// What a hold and its confirmation answer if they succeed.
 const DONE: &[u8] = b":1\r\n";
 
 /// ARGV: room types, nights, rooms.
@@ -143,6 +148,7 @@ impl Redis {
         ask(&mut control, &["EVAL", STOCK_SCRIPT, "0", &room_types, &year, &rooms]).await?;
         let hold = ask(&mut control, &["SCRIPT", "LOAD", HOLD_SCRIPT]).await?;
         let confirm = ask(&mut control, &["SCRIPT", "LOAD", CONFIRM_SCRIPT]).await?;
+        let sweep = ask(&mut control, &["SCRIPT", "LOAD", SWEEP_SCRIPT]).await?;
         let mut callers = Vec::new();
         for number in 0..shape.connections as u64 {
             let confirm = (work == Work::Book).then(|| confirm.clone());
@@ -154,7 +160,20 @@ impl Redis {
         let mut tasks = JoinSet::new();
         let pacer = Pacer::new(shape.pace, start, start + time);
         for caller in callers {
-            tasks.spawn(caller.run(shape.depth, pacer.clone()));
+            tasks.spawn(caller.run(shape.depth, pacer.clone(), start));
+        }
+        // A sweep has one turn for each of the callers', and must keep up with them.
+        let most = SWEEP_MAX.min(2 * shape.connections * shape.depth).to_string();
+        let (mut expired, mut freed) = (0, 0);
+        while work == Work::Hold && start.elapsed() < time {
+            let at = score(start.elapsed()).to_string();
+            let swept = ask(&mut control, &["EVALSHA", &sweep, "0", &at, &most]).await?;
+            let (holds, nights) = swept.split_once(' ').context("a sweep gave no numbers")?;
+            expired += holds.parse::<u64>()?;
+            freed += nights.parse::<u64>()?;
+            if holds != most {
+                tokio::time::sleep(SWEEP_EVERY).await;
+            }
         }
         let mut count = 0;
         let mut nights = 0;
@@ -167,8 +186,9 @@ impl Redis {
         }
         let time = start.elapsed();
         let cpu = CpuTime::of(self.process.id()).since(&before);
+        let live = count - expired;
         let expected = match work {
-            Work::Hold => format!("{count} {count} {nights} 0"),
+            Work::Hold => format!("{live} {live} {} 0", nights - freed),
             Work::Book => format!("{count} 0 0 {nights}"),
         };
         let stored = ask(&mut control, &["EVAL", TOTALS_SCRIPT, "0", &room_types]).await?;
@@ -197,7 +217,12 @@ struct Caller {
 impl Caller {
     /// Returns its stays, their nights and the latencies of its pipelines. It names its holds, so that a confirmation can follow
     /// in the same pipeline. All values have a fixed width, and so a known length.
-    async fn run(mut self, depth: usize, pacer: Pacer) -> anyhow::Result<(u64, u64, Latencies)> {
+    async fn run(
+        mut self,
+        depth: usize,
+        pacer: Pacer,
+        begun: Instant,
+    ) -> anyhow::Result<(u64, u64, Latencies)> {
         let mut latencies = Latencies::new();
         let mut dice = Dice::new(self.number);
         let mut calls = Vec::new();
@@ -206,6 +231,7 @@ impl Caller {
         let mut all_nights = 0;
         while let Some(start) = pacer.next().await? {
             calls.clear();
+            let expires = score(begun.elapsed() + Duration::from_secs(EXPIRY_S.into()));
             for _ in 0..depth {
                 let Stay { room_type, from, nights } = Stay::draw(&mut dice);
                 stays += 1;
@@ -214,9 +240,8 @@ impl Caller {
                 write!(
                     calls,
                     "*8\r\n$7\r\nEVALSHA\r\n$40\r\n{}\r\n$1\r\n2\r\n$5\r\nr{room_type:04}\r\n\
-                     $11\r\nh{id:010x}\r\n$3\r\n{from:03}\r\n$1\r\n{nights}\r\n$13\r\n{}\r\n",
+                     $11\r\nh{id:010x}\r\n$3\r\n{from:03}\r\n$1\r\n{nights}\r\n$13\r\n{expires}\r\n",
                     self.hold,
-                    1_800_000_000_000 + stays,
                 )?;
                 if let Some(confirm) = &self.confirm {
                     write!(
@@ -234,6 +259,11 @@ impl Caller {
         }
         Ok((stays, all_nights, latencies))
     }
+}
+
+/// A time of a load, with the 13 digits of milliseconds since 1970.
+fn score(since_start: Duration) -> u128 {
+    1_800_000_000_000 + since_start.as_millis()
 }
 
 fn request(words: &[impl AsRef<[u8]>]) -> Vec<u8> {

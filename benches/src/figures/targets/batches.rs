@@ -9,11 +9,10 @@ use tokio::task::JoinSet;
 
 use super::catalogue::{Catalogue, Size};
 use super::holds::TTL_S;
-use super::server::Server;
 use super::{NO_REDIS, Setup, compare};
 use crate::aims;
 use crate::dice::Dice;
-use crate::peers::{Peer, REDIS_AND_VALKEY, Stay, Work};
+use crate::peers::{EXPIRY_S, Peer, REDIS_AND_VALKEY, Stay, Work};
 use crate::report::{Includes, title};
 use crate::rounds::{Rounds, Sample};
 use crate::stopwatch::now;
@@ -31,9 +30,8 @@ pub fn holds(setup: &Setup<'_>) -> anyhow::Result<()> {
         "Holds of {CALLERS} concurrent callers of the Rust client, with an agent's token and a key for each hold. `batches`
          has `Prefer: return=minimal`. Each peer runs at the fastest of its trials, in connections × depth.",
     ));
-    let servers = setup.start(None, Size::FULL)?;
-    let rounds = rounds(setup, &servers, Work::Hold)?;
-    compare_both(aims::BATCH_HOLDS, &servers, &rounds);
+    let rounds = rounds(setup, Work::Hold)?;
+    compare_both(aims::BATCH_HOLDS, setup, &rounds);
     Ok(())
 }
 
@@ -44,24 +42,23 @@ pub fn bookings(setup: &Setup<'_>) -> anyhow::Result<()> {
         "As targets-batches, but each call books a stay for a new customer and pays with the mock provider. The
          time counts until the server has captured all payments. Redis and Valkey hold and confirm, without a payment.",
     );
-    let servers = setup.start(None, Size::FULL)?;
-    let rounds = rounds(setup, &servers, Work::Book)?;
-    compare_both(aims::BATCH_BOOKINGS, &servers, &rounds);
+    let rounds = rounds(setup, Work::Book)?;
+    compare_both(aims::BATCH_BOOKINGS, setup, &rounds);
     Ok(())
 }
 
 /// Adds the row of a target, and below it the same ratio with full replies.
-fn compare_both(aim: aims::Aim, servers: &[Server], rounds: &Rounds) {
+fn compare_both(aim: aims::Aim, setup: &Setup<'_>, rounds: &Rounds) {
     let other = rounds.fastest(&REDIS_AND_VALKEY, BATCHES);
-    compare(aim, servers, NO_REDIS, &|name| Some(rounds.rate(name, BATCHES)? / other?));
-    let full = servers.iter().filter_map(|server| Some(rounds.rate(server.name, FULL)? / other?));
+    compare(aim, setup, NO_REDIS, &|name| Some(rounds.rate(name, BATCHES)? / other?));
+    let full = setup.names().filter_map(|name| Some(rounds.rate(name, FULL)? / other?));
     aims::remark("  that has `return=minimal`; with full replies", &Vec::from_iter(full));
 }
 
-fn rounds(setup: &Setup<'_>, servers: &[Server], work: Work) -> anyhow::Result<Rounds> {
+fn rounds(setup: &Setup<'_>, work: Work) -> anyhow::Result<Rounds> {
     let time = setup.time();
     let mut peers = Vec::new();
-    for peer in Peer::installed(setup.scratch, work)? {
+    for peer in Peer::installed(setup.scratch)? {
         peers.push((peer.best_pipeline(work, time / 4)?, peer));
     }
     let mut rounds = Rounds::default();
@@ -69,23 +66,24 @@ fn rounds(setup: &Setup<'_>, servers: &[Server], work: Work) -> anyhow::Result<R
     for _ in setup.scale.rounds() {
         for load in [BATCHES, FULL] {
             loads += 1;
-            for server in servers {
-                // Each load has its own agent: one with many keys would move to the bulk lane.
+            for name in setup.names() {
+                let server = setup.start(name, None, Size::FULL)?;
                 let client = Client::builder([format!("http://{}", server.child.address)])
-                    .token(server.token(Role::Agent, &format!("agent-{loads}"))?)
+                    .token(server.token(Role::Agent, "agent")?)
                     .minimal_replies(load == BATCHES)
                     .batches_in_flight(BATCHES_IN_FLIGHT)
                     .build()?;
                 let send = || callers(client, &server.catalogue, work, loads, time);
-                let mut sample = Sample::of(server.child.id(), send)?;
+                let mut sample =
+                    server.with_snapshot(time, || Sample::of(server.child.id(), send))?;
                 if work == Work::Book {
                     sample.time += sample.afterwards;
                 }
-                rounds.add(server.name, load, &sample);
+                rounds.add(name, load, &sample);
             }
         }
         for (shape, peer) in &peers {
-            rounds.add(peer.name(), BATCHES, &peer.measure(work, *shape, time)?);
+            rounds.add(peer.name, BATCHES, &peer.measure(work, *shape, time)?);
         }
     }
     rounds.print_medians();
@@ -122,7 +120,7 @@ async fn caller(
 ) -> anyhow::Result<u64> {
     let mut count = 0;
     let mut stay = HoldRequest::new("", "", "", vec![Line::new("", "", 2)]);
-    stay.ttl_s = Some(TTL_S);
+    stay.ttl_s = Some(if work == Work::Hold { EXPIRY_S } else { TTL_S });
     while now() < until {
         catalogue.fill(&mut stay, Stay::draw(&mut dice));
         if work == Work::Hold {

@@ -26,7 +26,8 @@ pub fn run(setup: &Setup<'_>) -> anyhow::Result<()> {
          409, or 503 if the node sheds load. The rate does not count those. The commands include the log's own tick of every second.",
     ));
     let accounts = Accounts::create(setup.scratch, REQUESTS * setup.scale.rounds().count())?;
-    let servers = setup.start(Some(&accounts), Size { hotels: 1, rooms: ROOMS })?;
+    let start = |name| setup.start(name, Some(&accounts), Size { hotels: 1, rooms: ROOMS });
+    let servers = setup.names().map(start).collect::<Result<Vec<_>, _>>()?;
     let pace = Pace::Each((REQUESTS / CONNECTIONS) as u64);
     let mut rounds = Rounds::default();
     for (round, tokens) in setup.scale.rounds().zip(accounts.access_tokens.chunks(REQUESTS)) {

@@ -39,8 +39,12 @@ pub fn run(setup: &Setup<'_>) -> anyhow::Result<()> {
     for _ in setup.scale.rounds() {
         for (at, node) in AT.into_iter().zip([&leader, &follower]) {
             let (before, [commands, entries]) = (CpuTime::of_all(&processes), logged()?);
-            let done =
-                load(node.child.address, holds.makers(CONNECTIONS), Pace::Closed, setup.time())?;
+            let done = load(
+                node.child.address,
+                holds.makers(CONNECTIONS),
+                Pace::Closed,
+                setup.time() / 2,
+            )?;
             let after = logged()?;
             for process in processes {
                 until_idle(process);

@@ -9,7 +9,7 @@ use crate::dice::Dice;
 use crate::http_load::Maker;
 use crate::peers::Stay;
 
-/// The longest lifetime, so that no hold expires during the rounds. The peers expire none either.
+/// The longest lifetime, for holds that must not expire during a load.
 pub const TTL_S: u32 = 900;
 /// Different stays; a prime, so that a guest who comes again has another.
 const STAYS: usize = 100_003;

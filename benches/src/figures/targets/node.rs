@@ -173,16 +173,7 @@ impl Node {
 
     /// An operator's request, which must succeed.
     pub fn ops(&self, method: &str, path: &str, body: &str) -> anyhow::Result<Value> {
-        let (addresses, token) = peek_operator(&self.dir.join("data"))?;
-        let request = post(
-            &format!("/v1/ops/{path}"),
-            &format!("authorization: Bearer {}\r\n", *token),
-            body,
-        );
-        let (status, reply) =
-            Wire::once(addresses.ops, request.replacen("POST", method, 1).as_bytes())?;
-        ensure!(status < 300, "{path}: {reply}");
-        Ok(serde_json::from_str(&reply).unwrap_or_default())
+        ops(&self.dir.join("data"), method, path, body)
     }
 
     pub fn metric(&self, name: &str) -> anyhow::Result<f64> {
@@ -198,4 +189,15 @@ impl Node {
         Ok(crate::machine::field(&status, "VmHWM").trim_end_matches(" kB").parse::<f64>()?
             * 1_024.0)
     }
+}
+
+/// Sends an operator's request to the node that runs in this directory.
+pub fn ops(data_dir: &Path, method: &str, path: &str, body: &str) -> anyhow::Result<Value> {
+    let (addresses, token) = peek_operator(data_dir)?;
+    let request =
+        post(&format!("/v1/ops/{path}"), &format!("authorization: Bearer {}\r\n", *token), body);
+    let (status, reply) =
+        Wire::once(addresses.ops, request.replacen("POST", method, 1).as_bytes())?;
+    ensure!(status < 300, "{path}: {reply}");
+    Ok(serde_json::from_str(&reply).unwrap_or_default())
 }

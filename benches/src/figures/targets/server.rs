@@ -16,10 +16,10 @@ use holdfast_server::serve;
 use tempfile::TempDir;
 
 use super::catalogue::{Catalogue, Size};
-use super::get;
+use super::{get, node};
 use crate::child::Child;
 use crate::http_load::Wire;
-use crate::rounds::until_idle;
+use crate::rounds::{Sample, until_disk_is_idle, until_idle};
 use crate::stopwatch::now;
 
 /// The name of the last release in the rows.
@@ -161,6 +161,24 @@ impl Server {
         let mut lines = metrics.lines();
         let sum = lines.find_map(|line| line.strip_prefix("holdfast_log_entry_commands_sum "));
         Ok(sum.context("the node does not count its commands")?.parse()?)
+    }
+
+    /// Runs a load that takes `time`, and has a snapshot written after a fifth of it.
+    pub fn with_snapshot(
+        &self,
+        time: Duration,
+        load: impl FnOnce() -> anyhow::Result<Sample>,
+    ) -> anyhow::Result<Sample> {
+        until_disk_is_idle();
+        std::thread::scope(|scope| {
+            let snapshot = scope.spawn(|| {
+                std::thread::sleep(time / 5);
+                node::ops(&self.dir.path().join("data"), "POST", "snapshot", "")
+            });
+            let sample = load()?;
+            snapshot.join().map_err(|_| anyhow!("a snapshot panicked"))??;
+            Ok(sample)
+        })
     }
 
     /// What the node logs.

@@ -26,6 +26,7 @@ const RATE_MIN: f64 = 10.0;
 const RATE_FIRST: f64 = 100.0;
 /// The least step up, and the step down.
 const STEP: f64 = 1.1;
+const TRAINING_STEP: f64 = 1.5;
 /// Until the processors are this busy, the steps are larger.
 const BUSY: f64 = 0.65;
 
@@ -97,17 +98,19 @@ impl Search {
         };
         let trial = |rate| lasting("trial", rate, self.short);
         let (mut rate, mut next) = (RATE_FIRST, RATE_FIRST);
+        // A training only needs loads of all sizes.
+        let least = if *IS_TRAINING { TRAINING_STEP } else { STEP };
         // One stall of the machine does not end the climb.
         while let Some(step) = trial(next).or_else(|| trial(next)) {
-            (rate, next) = (next, next * (BUSY / step.busy).clamp(STEP, 3.0));
-        }
-        // A large step may have passed it.
-        while rate * STEP * 1.01 < next && trial(rate * STEP).is_some() {
-            rate *= STEP;
+            (rate, next) = (next, next * (BUSY / step.busy).clamp(least, 3.0));
         }
         if *IS_TRAINING {
             lasting("long load", rate / 2.0, self.long);
             return Ok((rate, 0));
+        }
+        // A large step may have passed it.
+        while rate * STEP * 1.01 < next && trial(rate * STEP).is_some() {
+            rate *= STEP;
         }
         loop {
             lasting("warm-up", rate, self.warm_up);

@@ -51,7 +51,14 @@ pub fn run(
     let connections = CONNECTIONS_PER_CORE * available_parallelism()?.get();
     let mut dice = Dice::new(5);
     let mut rounds = Rounds::default();
-    for _ in setup.scale.rounds() {
+    for round in 0..=*setup.scale.rounds().end() {
+        // The first one fills our summaries and PostgreSQL's buffers.
+        let time = setup.time() / if round == 0 { 4 } else { 2 };
+        let mut add = |server, load, sample: Sample| {
+            if round > 0 {
+                rounds.add(server, load, &sample);
+            }
+        };
         for (load, headers) in
             [("plain", ""), ("gzip", GZIP), ("zstd", "accept-encoding: zstd\r\n")]
         {
@@ -64,11 +71,11 @@ pub fn run(
                 }) as Maker
             };
             let makers = (0..connections).map(searcher).collect();
-            rounds.add(OURS, load, &measure(&node.child, makers, Pace::Closed, setup.time())?);
+            add(OURS, load, measure(&node.child, makers, Pace::Closed, time)?);
         }
         let dices = (0..connections).map(|_| Dice::new(dice.next())).collect();
-        let queries = query(database, (market, &places), dices, setup.time());
-        rounds.add(POSTGRES, "plain", &runtime()?.block_on(queries)?);
+        let queries = query(database, (market, &places), dices, time);
+        add(POSTGRES, "plain", runtime()?.block_on(queries)?);
     }
     rounds.print_medians();
     let ratio = |load| Some(rounds.rate(OURS, load)? / rounds.rate(POSTGRES, "plain")?);

@@ -41,6 +41,11 @@ use std::process::ExitCode;
 use figures::{Builds, Scale};
 
 /// The same allocator as the product's.
+#[cfg(feature = "node")]
+#[global_allocator]
+static ALLOCATOR: holdfast_server::allocator::Allocator = holdfast_server::allocator::Allocator;
+
+#[cfg(not(feature = "node"))]
 #[global_allocator]
 static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
 

@@ -13,6 +13,8 @@ use mimalloc::MiMalloc;
 /// Every block of mimalloc is aligned at least to a word.
 const ALIGNED_TO: usize = size_of::<usize>();
 
+/// The global allocator of `holdfast`, and of the benchmarks that its optimised build is trained on.
+#[derive(Debug)]
 pub struct Allocator;
 
 // SAFETY: all blocks are mimalloc's, which frees and resizes them however they were asked for, and

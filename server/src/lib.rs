@@ -4,6 +4,7 @@
 //! It owns the process. The other crates in this folder own the behaviour; they are re-exported
 //! here for the tests and benchmarks.
 
+pub mod allocator;
 pub mod cli;
 pub mod config;
 pub mod data_dir;

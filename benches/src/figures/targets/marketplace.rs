@@ -28,6 +28,7 @@ use crate::peers::shop::stock::{self, Booked};
 use crate::peers::{REDIS_AND_VALKEY, postgres, shop};
 use crate::plot::{self, Bar};
 use crate::report::{Includes, row, short, title};
+use crate::rounds::until_disk_is_idle;
 use crate::stopwatch::timed;
 
 const HOTELS: usize = 20_000;
@@ -60,6 +61,7 @@ pub fn run(setup: &Setup<'_>, parts: &[String]) -> anyhow::Result<()> {
     let demand = Demand::new(&node, &market, setup.scale)?;
     let mut rates = Vec::new();
     let mut measure = |side: Side<'_>| {
+        until_disk_is_idle();
         let (rate, stale) = search.highest(&side, &demand)?;
         if side.name.starts_with("Holdfast") {
             aims::STALE.measured(stale as f64);
@@ -112,6 +114,7 @@ pub fn run(setup: &Setup<'_>, parts: &[String]) -> anyhow::Result<()> {
                 let (node, time) = node.mirrored(mirror)?;
                 row("the mirror is filled", &short(time), "");
                 node.until_mirrored()?;
+                runtime()?.block_on(tidy_up(mirror))?;
                 (node, postgres::processes(mirror)?)
             }
             None => (node, Vec::new()),
@@ -137,6 +140,15 @@ fn stocked(
     filled?;
     row("PostgreSQL has the same", &short(time), shop::POSTGRES_SETTINGS);
     Ok(database)
+}
+
+/// Does the work that PostgreSQL puts off after a load, which would stall the nodes' disk.
+async fn tidy_up(database: &Postgres) -> anyhow::Result<()> {
+    let client = postgres::connect(database.port()).await?;
+    for statement in ["VACUUM ANALYZE", "CHECKPOINT"] {
+        client.batch_execute(statement).await?;
+    }
+    Ok(())
 }
 
 fn compare(rates: &[(&str, f64)]) -> anyhow::Result<()> {

@@ -51,7 +51,7 @@ use super::arrival::Arrival;
 use super::pace::Pace;
 use super::tls::Tls;
 use crate::limits::{
-    HEAD_BYTES_MAX, HTTP2_PING_EVERY, HTTP2_SEND_BUFFER_BYTES, HTTP2_STREAMS_MAX,
+    HEAD_BYTES_MAX, HEADERS_MAX, HTTP2_PING_EVERY, HTTP2_SEND_BUFFER_BYTES, HTTP2_STREAMS_MAX,
     HTTP2_WINDOW_BYTES, LINGER_MAX,
 };
 
@@ -258,8 +258,13 @@ impl Server {
 fn builder() -> auto::Builder<Streams> {
     let mut builder = auto::Builder::new(Streams::here());
     // `Progress` enforces the timeouts. A head with too many lines gets a problem document; one
-    // with more than 100 is rejected by hyper, which would allocate for a higher limit.
-    builder.http1().timer(TokioTimer::new()).header_read_timeout(None).max_buf_size(HEAD_BYTES_MAX);
+    // with twice as many is rejected by hyper.
+    builder
+        .http1()
+        .timer(TokioTimer::new())
+        .header_read_timeout(None)
+        .max_buf_size(HEAD_BYTES_MAX)
+        .max_headers(HEADERS_MAX * 2);
     builder
         .http2()
         .timer(TokioTimer::new())

@@ -31,8 +31,8 @@ pub fn rows() -> Vec<Row> {
     vec![
         lines(64, Fine(200)),
         lines(65, Problem(431, "request.head_too_large")),
-        lines(100, Problem(431, "request.head_too_large")),
-        lines(101, Bare(431)),
+        lines(128, Problem(431, "request.head_too_large")),
+        lines(129, Bare(431)),
         lines(900, Bare(431)),
         with(&format!("X-Long: {}", "a".repeat(20_000)), Fine(200)),
         with(&format!("X-Long: {}", "a".repeat(40_000)), Bare(431)),

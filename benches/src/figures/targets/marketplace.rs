@@ -114,7 +114,9 @@ pub fn run(setup: &Setup<'_>, parts: &[String]) -> anyhow::Result<()> {
                 let (node, time) = node.mirrored(mirror)?;
                 row("the mirror is filled", &short(time), "");
                 node.until_mirrored()?;
-                runtime()?.block_on(tidy_up(mirror))?;
+                // Later, these would stall the disk that the nodes share with it.
+                mirror.psql("VACUUM ANALYZE");
+                mirror.psql("CHECKPOINT");
                 (node, postgres::processes(mirror)?)
             }
             None => (node, Vec::new()),
@@ -140,15 +142,6 @@ fn stocked(
     filled?;
     row("PostgreSQL has the same", &short(time), shop::POSTGRES_SETTINGS);
     Ok(database)
-}
-
-/// Does the work that PostgreSQL puts off after a load, which would stall the nodes' disk.
-async fn tidy_up(database: &Postgres) -> anyhow::Result<()> {
-    let client = postgres::connect(database.port()).await?;
-    for statement in ["VACUUM ANALYZE", "CHECKPOINT"] {
-        client.batch_execute(statement).await?;
-    }
-    Ok(())
 }
 
 fn compare(rates: &[(&str, f64)]) -> anyhow::Result<()> {

@@ -72,8 +72,6 @@ pub const SNAPSHOT_HELD_SILENT_MAX: Duration = Duration::from_secs(300);
 /// How long a snapshot is kept for nodes that answer, but get no further in it. After that they get
 /// a newer one.
 pub const SNAPSHOT_HELD_MAX: Duration = Duration::from_secs(3_600);
-/// Bytes of a received snapshot after which they are synced.
-pub const SNAPSHOT_SYNC_BYTES: u64 = 32 * 1024 * 1024;
 /// How often a node checks whether a snapshot is due; also the shortest pause between two.
 pub const SNAPSHOT_LOOK_EVERY: Duration = Duration::from_secs(60);
 /// How often the writer of a snapshot checks whether the node is busy.

@@ -10,18 +10,17 @@ use std::io;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use holdfast_snapshot::{Output, check_start};
+use holdfast_snapshot::{Output, check_start, limits};
 use tokio::sync::OwnedMutexGuard;
 
 use super::{Snapshots, head};
 use crate::bug::Bug;
-use crate::limits::SNAPSHOT_SYNC_BYTES;
 use crate::raft_types::LogId;
 use crate::runtime::{FILES, watch};
 
 /// Smaller in the simulation, where a snapshot has about 100 kB, so that it is also synced
 /// several times.
-const SYNC_BYTES: u64 = if cfg!(holdfast_sim) { 16_384 } else { SNAPSHOT_SYNC_BYTES };
+const SYNC_BYTES: usize = if cfg!(holdfast_sim) { 16_384 } else { limits::SYNC_BYTES };
 /// Extension of a partial file.
 const PART: &str = "part";
 /// Extension of a complete file that is not installed yet.
@@ -44,7 +43,7 @@ pub(crate) struct Part {
     file: Output,
     path: PathBuf,
     have: u64,
-    unsynced: u64,
+    unsynced: usize,
     // Held while anything is written, even after the connection has ended.
     _held: OwnedMutexGuard<()>,
 }
@@ -152,7 +151,7 @@ impl Part {
         }
         self.file.write_all(bytes)?;
         self.have = self.have.saturating_add(more);
-        self.unsynced = self.unsynced.saturating_add(more);
+        self.unsynced = self.unsynced.saturating_add(bytes.len());
         if self.unsynced >= SYNC_BYTES {
             self.file.sync()?;
             self.unsynced = 0;

@@ -81,9 +81,7 @@ impl Night {
     pub fn until(self, end: Self) -> impl Iterator<Item = Self> + Clone {
         (self.0..end.0).map(Self)
     }
-}
 
-impl Night {
     /// `2027-01-31`, in ASCII.
     #[must_use]
     pub fn ascii(self) -> [u8; 10] {

@@ -263,9 +263,7 @@ impl Shared {
             self.prefetch_line(hotel, room_type, rate_plan, stay);
         }
         for (hotel, room_type, rate_plan, _) in guessed {
-            self.hotels.prefetch_record::<8>(hotel.0);
-            self.room_types.prefetch_record::<4>(room_type.0);
-            self.rate_plans.prefetch_record::<4>(rate_plan.0);
+            self.prefetch_records(hotel, room_type, rate_plan);
         }
     }
 
@@ -277,10 +275,14 @@ impl Shared {
             self.rate_plans.prefetch(offering.rate_plan.0);
         }
         for Found { hotel, offering, .. } in found {
-            self.hotels.prefetch_record::<8>(hotel.0);
-            self.room_types.prefetch_record::<4>(offering.room_type.0);
-            self.rate_plans.prefetch_record::<4>(offering.rate_plan.0);
+            self.prefetch_records(*hotel, offering.room_type, offering.rate_plan);
         }
+    }
+
+    fn prefetch_records(&self, hotel: HotelIx, room_type: RoomTypeIx, rate_plan: RatePlanIx) {
+        self.hotels.prefetch_record::<8>(hotel.0);
+        self.room_types.prefetch_record::<4>(room_type.0);
+        self.rate_plans.prefetch_record::<4>(rate_plan.0);
     }
 
     fn prefetch_line(

@@ -111,16 +111,11 @@ impl Lanes {
         &self.bulk
     }
 
-    #[cfg(test)]
-    async fn enter(&self, class: Class) -> Result<LanePermit, Problem> {
-        self.enter_as(class, false).await
-    }
-
     /// Returns a place for a request, possibly after a short wait; 503 if there is none.
     ///
     /// While the node has few requests at work, a short read stays on its thread: moving to another
     /// and back would take much of its time.
-    pub async fn enter_as(&self, class: Class, is_short: bool) -> Result<LanePermit, Problem> {
+    pub async fn enter(&self, class: Class, is_short: bool) -> Result<LanePermit, Problem> {
         let lane = match class {
             Class::Read => &self.reads,
             Class::Hold => &self.holds,
@@ -321,7 +316,7 @@ mod tests {
         let mut shed = [0; 3];
         for (class, shed) in [Class::Read, Class::Hold, Class::Booking].into_iter().zip(&mut shed) {
             for _ in 0..1_000 {
-                *shed += u32::from(lanes.enter(class).await.is_err());
+                *shed += u32::from(lanes.enter(class, false).await.is_err());
             }
         }
         shed
@@ -333,7 +328,7 @@ mod tests {
         for _ in 0..100 {
             lanes.shared.saw(LAG_BOOKINGS_MAX * 2);
             for class in Class::ALL {
-                assert!(lanes.enter(class).await.is_ok());
+                assert!(lanes.enter(class, false).await.is_ok());
             }
         }
     }
@@ -403,22 +398,22 @@ mod tests {
     #[tokio::test]
     async fn a_full_class_has_a_bounded_queue_and_does_not_affect_others() {
         let lanes = Lanes::within([1; 3], 1, Duration::MAX).unwrap();
-        let place = lanes.enter(Class::Hold).await.ok().unwrap();
-        let mut queued = Box::pin(lanes.enter(Class::Hold));
+        let place = lanes.enter(Class::Hold, false).await.ok().unwrap();
+        let mut queued = Box::pin(lanes.enter(Class::Hold, false));
         assert!(queued.as_mut().now_or_never().is_none());
-        let refused = lanes.enter(Class::Hold).await.err().unwrap();
+        let refused = lanes.enter(Class::Hold, false).await.err().unwrap();
         assert_eq!((refused.status.as_u16(), &*refused.code), (503, "engine.busy"));
         assert_eq!(refused.retry_after_s, Some(1));
-        assert!(lanes.enter(Class::Read).await.is_ok());
-        assert!(lanes.enter(Class::Booking).await.is_ok());
+        assert!(lanes.enter(Class::Read, false).await.is_ok());
+        assert!(lanes.enter(Class::Booking, false).await.is_ok());
         drop(place);
         assert!(queued.await.is_ok());
         // A request that waits too long is shed, and one whose client disconnects leaves the queue.
         let impatient = Lanes::within([0; 3], 1, Duration::ZERO).unwrap();
-        assert!(impatient.enter(Class::Read).await.is_err());
+        assert!(impatient.enter(Class::Read, false).await.is_err());
         let patient = Lanes::within([0; 3], 1, Duration::MAX).unwrap();
         for _ in 0..3 {
-            assert!(patient.enter(Class::Read).now_or_never().is_none());
+            assert!(patient.enter(Class::Read, false).now_or_never().is_none());
         }
     }
 
@@ -437,8 +432,8 @@ mod tests {
             (Class::Read, BUSY_PERCENT - 1, 0),
         ] {
             lanes.saw_use(Duration::from_millis(percent.into()), Duration::from_millis(100));
-            let first = lanes.enter(class).await.ok().unwrap();
-            let mut second = Box::pin(lanes.enter(class));
+            let first = lanes.enter(class, false).await.ok().unwrap();
+            let mut second = Box::pin(lanes.enter(class, false));
             assert!(second.as_mut().now_or_never().is_none());
             assert_eq!(first.run(async move { priority() }).await, Some(priority()));
             let second = second.await.ok().unwrap();
@@ -454,7 +449,7 @@ mod tests {
         let lanes = Lanes::open().unwrap();
         let mut places = Vec::new();
         for nth in 0..=processors() {
-            let place = lanes.enter(Class::Read).await.ok().unwrap();
+            let place = lanes.enter(Class::Read, false).await.ok().unwrap();
             assert_eq!(place.threads.is_some(), nth == processors());
             places.push(place);
         }
@@ -467,10 +462,10 @@ mod tests {
             let mut places = Vec::new();
             for nth in 1..lanes.few {
                 let class = if nth <= processors() { Class::Read } else { others };
-                places.push(lanes.enter(class).await.ok().unwrap());
+                places.push(lanes.enter(class, false).await.ok().unwrap());
             }
             for moves in [false, true] {
-                let place = lanes.enter_as(Class::Read, true).await.ok().unwrap();
+                let place = lanes.enter(Class::Read, true).await.ok().unwrap();
                 assert_eq!(place.threads.is_some(), moves, "{others:?}");
                 places.push(place);
             }
@@ -482,7 +477,7 @@ mod tests {
         let lanes = Lanes::within([1; 3], 1, Duration::MAX).unwrap();
         for class in [Class::Booking, Class::Hold, Class::Read] {
             for _ in 0..2 {
-                let place = lanes.enter(class).await.ok().unwrap();
+                let place = lanes.enter(class, false).await.ok().unwrap();
                 assert_eq!(place.run(async { panic!("on purpose") }).await, None::<()>);
             }
         }
@@ -492,7 +487,7 @@ mod tests {
     async fn a_read_ends_when_its_client_disconnects() {
         let lanes = Lanes::within([1; 3], 1, Duration::MAX).unwrap();
         let (runs, ended) = tokio::sync::oneshot::channel::<()>();
-        let place = lanes.enter(Class::Read).await.ok().unwrap();
+        let place = lanes.enter(Class::Read, false).await.ok().unwrap();
         let mut read = Box::pin(place.run(async {
             let _runs = runs;
             std::future::pending::<()>().await;
@@ -505,23 +500,23 @@ mod tests {
     #[tokio::test]
     async fn a_read_that_queues_too_long_is_shed_while_holds_and_bookings_continue() {
         let lanes = Lanes::within([1, 9, 9], 9, Duration::ZERO).unwrap();
-        let running = lanes.enter(Class::Read).await.ok().unwrap();
-        let late = lanes.enter(Class::Read).await.err().unwrap();
+        let running = lanes.enter(Class::Read, false).await.ok().unwrap();
+        let late = lanes.enter(Class::Read, false).await.err().unwrap();
         assert_eq!((late.status.as_u16(), &*late.code), (503, "engine.busy"));
         for class in [Class::Hold, Class::Booking] {
-            assert!(lanes.enter(class).now_or_never().unwrap().is_ok());
+            assert!(lanes.enter(class, false).now_or_never().unwrap().is_ok());
         }
         drop(running);
-        assert!(lanes.enter(Class::Read).await.is_ok());
+        assert!(lanes.enter(Class::Read, false).await.is_ok());
     }
 
     #[tokio::test]
     async fn a_waiting_read_frees_its_place() {
         let lanes = Lanes::within([1; 3], 1, Duration::MAX).unwrap();
         let (answer, asked) = tokio::sync::oneshot::channel::<u8>();
-        let place = lanes.enter(Class::Read).await.ok().unwrap();
+        let place = lanes.enter(Class::Read, false).await.ok().unwrap();
         let slow = tokio::spawn(place.run(asked));
-        assert!(lanes.enter(Class::Read).await.is_ok());
+        assert!(lanes.enter(Class::Read, false).await.is_ok());
         answer.send(7).unwrap();
         assert_eq!(slow.await.unwrap(), Some(Ok(7)));
     }
@@ -530,7 +525,7 @@ mod tests {
     async fn a_request_that_waits_outside_occupies_no_place() {
         let lanes = Lanes::within([1; 3], 0, Duration::ZERO).unwrap();
         let (answer, asked) = tokio::sync::oneshot::channel::<()>();
-        let place = lanes.enter(Class::Booking).await.ok().unwrap();
+        let place = lanes.enter(Class::Booking, false).await.ok().unwrap();
         let mut slow = Box::pin(place.run(async {
             waits::outside(asked).await.unwrap();
             waits::outside(async {}).await;
@@ -538,16 +533,16 @@ mod tests {
         assert!(slow.as_mut().now_or_never().is_none());
         // Five thousand others run while it waits, one after another.
         for _ in 0..5_000 {
-            let place = lanes.enter(Class::Booking).await.ok().unwrap();
-            assert!(lanes.enter(Class::Booking).await.is_err());
+            let place = lanes.enter(Class::Booking, false).await.ok().unwrap();
+            assert!(lanes.enter(Class::Booking, false).await.is_err());
             place.run(async {}).await.unwrap();
         }
         // After its wait, it continues as soon as there is a place.
-        let other = lanes.enter(Class::Booking).await.ok().unwrap();
+        let other = lanes.enter(Class::Booking, false).await.ok().unwrap();
         answer.send(()).unwrap();
         assert!(slow.as_mut().now_or_never().is_none());
         drop(other);
         slow.await;
-        assert!(lanes.enter(Class::Booking).await.is_ok());
+        assert!(lanes.enter(Class::Booking, false).await.is_ok());
     }
 }

@@ -233,7 +233,7 @@ impl Inner {
         handler: Route,
     ) -> Response {
         let is_short = context.operation.is_some_and(ServedOperation::is_short);
-        let place = match self.state.lanes.enter_as(context.class, is_short).await {
+        let place = match self.state.lanes.enter(context.class, is_short).await {
             Ok(place) => place,
             Err(problem) => return problem.into_response(),
         };

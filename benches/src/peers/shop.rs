@@ -38,10 +38,11 @@ use super::{postgres, redis};
 use crate::market::Market;
 
 /// The data fits the buffers, and each statement is planned once. Checkpoints and vacuum run as usual.
+/// The planner expects one night where a search reads thousands, so it must be told to hash them.
 pub const POSTGRES_SETTINGS: &str = "-c fsync=on -c synchronous_commit=on -c max_connections=500 \
     -c shared_buffers=6GB -c wal_buffers=64MB -c max_wal_size=8GB -c work_mem=32MB \
     -c maintenance_work_mem=1GB -c jit=off -c random_page_cost=1.1 -c enable_seqscan=off \
-    -c enable_bitmapscan=off -c enable_nestloop=off -c enable_mergejoin=off \
+    -c enable_bitmapscan=off -c enable_nestloop=off -c enable_mergejoin=off -c enable_sort=off \
     -c plan_cache_mode=force_generic_plan -c max_parallel_workers_per_gather=0";
 pub const REDIS_SETTINGS: &str = "--appendonly no";
 pub const CACHED_FOR: Duration = Duration::from_secs(30);

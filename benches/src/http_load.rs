@@ -64,7 +64,7 @@ pub fn load(
     pace: Pace,
     time: Duration,
 ) -> anyhow::Result<Done> {
-    runtime()?.block_on(load_over(&[address], makers, pace, time))
+    runtime()?.block_on(load_over(&[address], makers, pace, time, |_, _| true))
 }
 
 /// A runtime on the current thread.
@@ -72,12 +72,14 @@ pub fn runtime() -> std::io::Result<Runtime> {
     Builder::new_current_thread().enable_all().build()
 }
 
-/// One load, whose connections go to these addresses in turn.
+/// One load, whose connections go to these addresses in turn. Each gives the status and the latency
+/// of every reply to `goes_on`, and ends early if that says no.
 pub async fn load_over(
     addresses: &[SocketAddr],
     makers: Vec<Maker>,
     pace: Pace,
     time: Duration,
+    goes_on: impl Fn(u16, Duration) -> bool + Clone + Send + 'static,
 ) -> anyhow::Result<Done> {
     let count = makers.len();
     let mut wires = Vec::with_capacity(count);
@@ -90,7 +92,7 @@ pub async fn load_over(
     let mut tasks = JoinSet::new();
     let pacer = Pacer::new(pace, start, until);
     for (wire, maker) in wires.into_iter().zip(makers) {
-        tasks.spawn(connection(wire, maker, pacer.clone(), requests));
+        tasks.spawn(connection(wire, maker, pacer.clone(), requests, goes_on.clone()));
     }
     let results = tasks.join_all().await;
     let mut done = Done { time: start.elapsed(), latencies: Latencies::new(), failed: Vec::new() };
@@ -114,6 +116,7 @@ async fn connection(
     mut maker: Maker,
     pacer: Pacer,
     requests: u64,
+    goes_on: impl Fn(u16, Duration) -> bool,
 ) -> anyhow::Result<OneDone> {
     let (mut latencies, mut failed) = (Latencies::new(), Vec::<(u16, u64)>::new());
     let mut request = Vec::with_capacity(2_048);
@@ -123,12 +126,16 @@ async fn connection(
         request.clear();
         maker(&mut request, wire.body());
         let status = wire.exchange(&request).await?;
-        latencies.record(start.elapsed());
+        let latency = start.elapsed();
+        latencies.record(latency);
         if !(200..300).contains(&status) {
             match failed.iter_mut().find(|known| known.0 == status) {
                 Some(known) => known.1 += 1,
                 None => failed.push((status, 1)),
             }
+        }
+        if !goes_on(status, latency) {
+            break;
         }
     }
     Ok((latencies, failed))

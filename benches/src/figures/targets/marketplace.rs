@@ -5,6 +5,7 @@ mod demand;
 mod highest;
 mod opening;
 mod searches;
+mod tolerance;
 
 use std::fs;
 use std::path::Path;
@@ -59,7 +60,7 @@ pub fn run(setup: &Setup<'_>, parts: &[String]) -> anyhow::Result<()> {
     let (demo, market) = opening::hotels(&node, hotels)?;
     let booked = opening::bookings(&node, &market, bookings)?;
     let demand = Demand::new(&node, &market, setup.scale)?;
-    let mut rates = Vec::new();
+    let mut rates = Vec::<(&str, f64)>::new();
     let mut measure = |side: Side<'_>| {
         until_disk_is_idle();
         let (rate, stale) = search.highest(&side, &demand)?;
@@ -67,7 +68,8 @@ pub fn run(setup: &Setup<'_>, parts: &[String]) -> anyhow::Result<()> {
             aims::STALE.measured(stale as f64);
         }
         rates.push((side.name, rate));
-        anyhow::Ok(())
+        // After each side, so that a later failure does not lose it.
+        draw(&rates)
     };
 
     let database = (has("search") || has("peers"))
@@ -114,9 +116,7 @@ pub fn run(setup: &Setup<'_>, parts: &[String]) -> anyhow::Result<()> {
                 let (node, time) = node.mirrored(mirror)?;
                 row("the mirror is filled", &short(time), "");
                 node.until_mirrored()?;
-                // Later, these would stall the disk that the nodes share with it.
-                mirror.psql("VACUUM ANALYZE");
-                mirror.psql("CHECKPOINT");
+                super::resync::settle(mirror);
                 (node, postgres::processes(mirror)?)
             }
             None => (node, Vec::new()),
@@ -124,7 +124,8 @@ pub fn run(setup: &Setup<'_>, parts: &[String]) -> anyhow::Result<()> {
         let [second, third] = node.add_voters()?;
         measure(Side::of_nodes(THREE, &[&node, &second, &third], processes))?;
     }
-    compare(&rates)
+    compare(&rates);
+    Ok(())
 }
 
 /// The peer's database, with the same hotels and bookings.
@@ -144,8 +145,12 @@ fn stocked(
     Ok(database)
 }
 
-fn compare(rates: &[(&str, f64)]) -> anyhow::Result<()> {
-    let rate = |name| rates.iter().find(|it| it.0 == name).map(|it| it.1);
+fn rate_of(name: &str, rates: &[(&str, f64)]) -> Option<f64> {
+    rates.iter().find(|it| it.0 == name).map(|it| it.1)
+}
+
+fn compare(rates: &[(&str, f64)]) {
+    let rate = |name| rate_of(name, rates);
     if let Some((own, peer)) = rate(ONE).zip(rate(PEER)) {
         aims::MARKETPLACE.measured(own / peer);
         match rate(CACHED) {
@@ -153,9 +158,12 @@ fn compare(rates: &[(&str, f64)]) -> anyhow::Result<()> {
             None => aims::MARKETPLACE_CACHED.skipped(NO_REDIS),
         }
     }
+}
+
+fn draw(rates: &[(&str, f64)]) -> anyhow::Result<()> {
     let bar = |name: &'static str| {
         let bar = if name.starts_with("Holdfast") { Bar::ours } else { Bar::other };
-        Some(bar(name, rate(name)?))
+        Some(bar(name, rate_of(name, rates)?))
     };
     let bars = Vec::from_iter([ONE, THREE, CACHED, PEER].into_iter().filter_map(bar));
     let unit = "requests per second, with a p99 of 50 ms for reads and 100 ms for writes";

@@ -3,9 +3,10 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
+use std::sync::mpsc::{RecvTimeoutError, channel};
 use std::time::Duration;
 
-use anyhow::{Context, ensure};
+use anyhow::{Context, anyhow, ensure};
 use holdfast_postgres::Postgres;
 use holdfast_server::auth::{Keys, Role};
 use holdfast_server::data_dir::{peek_operator, peek_signing};
@@ -191,8 +192,34 @@ impl Node {
     }
 }
 
+/// Runs a load that takes `time` or ends early. After each fifth of that time, the next of these nodes
+/// writes a snapshot.
+pub fn with_snapshots<T>(
+    data_dirs: &[PathBuf],
+    time: Duration,
+    load: impl FnOnce() -> anyhow::Result<T>,
+) -> anyhow::Result<T> {
+    std::thread::scope(|scope| {
+        let (running, end) = channel::<()>();
+        let start = now();
+        let snapshots = scope.spawn(move || {
+            for (data_dir, fifths) in data_dirs.iter().zip(1_u32..) {
+                let pause = (time * fifths / 5).saturating_sub(start.elapsed());
+                if end.recv_timeout(pause) == Err(RecvTimeoutError::Timeout) {
+                    ops(data_dir, "POST", "snapshot", "")?;
+                }
+            }
+            anyhow::Ok(())
+        });
+        let done = load();
+        drop(running);
+        snapshots.join().map_err(|_| anyhow!("a snapshot panicked"))??;
+        done
+    })
+}
+
 /// Sends an operator's request to the node that runs in this directory.
-pub fn ops(data_dir: &Path, method: &str, path: &str, body: &str) -> anyhow::Result<Value> {
+fn ops(data_dir: &Path, method: &str, path: &str, body: &str) -> anyhow::Result<Value> {
     let (addresses, token) = peek_operator(data_dir)?;
     let request =
         post(&format!("/v1/ops/{path}"), &format!("authorization: Bearer {}\r\n", *token), body);

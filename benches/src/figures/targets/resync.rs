@@ -62,7 +62,7 @@ pub fn run(setup: &Setup<'_>) -> anyhow::Result<()> {
 }
 
 /// Does now what PostgreSQL would do during the next measurement.
-fn settle(postgres: &Postgres) {
+pub fn settle(postgres: &Postgres) {
     postgres.psql("VACUUM ANALYZE");
     postgres.psql("CHECKPOINT");
 }

@@ -170,15 +170,7 @@ impl Server {
         load: impl FnOnce() -> anyhow::Result<Sample>,
     ) -> anyhow::Result<Sample> {
         until_disk_is_idle();
-        std::thread::scope(|scope| {
-            let snapshot = scope.spawn(|| {
-                std::thread::sleep(time / 5);
-                node::ops(&self.dir.path().join("data"), "POST", "snapshot", "")
-            });
-            let sample = load()?;
-            snapshot.join().map_err(|_| anyhow!("a snapshot panicked"))??;
-            Ok(sample)
-        })
+        node::with_snapshots(&[self.dir.path().join("data")], time, load)
     }
 
     /// What the node logs.

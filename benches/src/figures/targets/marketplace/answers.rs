@@ -115,10 +115,11 @@ pub async fn audit(
     market: &Market,
     mut dice: Dice,
     until: Instant,
+    is_lost: impl Fn() -> bool,
 ) -> anyhow::Result<Audit> {
     let mut reader = Reader::connect(address).await?;
     let mut audit = Audit::default();
-    while now() < until {
+    while now() < until && !is_lost() {
         audit.stale += u64::from(reader.is_stale(market, market.trip(&mut dice)).await?);
         audit.pages += 1;
         tokio::time::sleep_until(until.min(now() + AUDIT_EVERY).into()).await;

@@ -3,17 +3,19 @@
 use std::cell::RefCell;
 use std::fmt;
 use std::net::SocketAddr;
-use std::thread::{self, available_parallelism};
+use std::sync::Arc;
+use std::thread::available_parallelism;
 use std::time::Duration;
 
-use anyhow::{anyhow, ensure};
+use anyhow::ensure;
 
 use super::answers::{Audit, audit};
 use super::demand::{Demand, is_refusal, mix};
+use super::tolerance::Tolerance;
 use crate::cpu_time::CpuTime;
 use crate::dice::{Dice, IS_TRAINING};
 use crate::figures::Scale;
-use crate::figures::targets::node::Node;
+use crate::figures::targets::node::{Node, with_snapshots};
 use crate::http_load::{Done, Pace, load_over, runtime};
 use crate::machine::resident_bytes_of;
 use crate::peers::shop::CACHED_FOR;
@@ -27,6 +29,8 @@ const RATE_FIRST: f64 = 100.0;
 /// The least step up, and the step down.
 const STEP: f64 = 1.1;
 const TRAINING_STEP: f64 = 1.5;
+/// Short loads at one rate, of which one must last.
+const TRIES: usize = 3;
 /// Until the processors are this busy, the steps are larger.
 const BUSY: f64 = 0.65;
 
@@ -50,7 +54,7 @@ impl<'a> Side<'a> {
 
 pub struct Search {
     short: Duration,
-    /// Before the long load, and not measured. It fills a cache.
+    /// Before the first long load, and not measured. It fills a cache.
     warm_up: Duration,
     long: Duration,
     /// No two loads have the same requests.
@@ -96,12 +100,12 @@ impl Search {
                 None
             }
         };
-        let trial = |rate| lasting("trial", rate, self.short);
+        // A stall of the machine does not end the climb.
+        let trial = |rate| (0..TRIES).find_map(|_| lasting("trial", rate, self.short));
         let (mut rate, mut next) = (RATE_FIRST, RATE_FIRST);
         // A training only needs loads of all sizes.
         let least = if *IS_TRAINING { TRAINING_STEP } else { STEP };
-        // One stall of the machine does not end the climb.
-        while let Some(step) = trial(next).or_else(|| trial(next)) {
+        while let Some(step) = trial(next) {
             (rate, next) = (next, next * (BUSY / step.busy).clamp(least, 3.0));
         }
         if *IS_TRAINING {
@@ -112,8 +116,8 @@ impl Search {
         while rate * STEP * 1.01 < next && trial(rate * STEP).is_some() {
             rate *= STEP;
         }
+        lasting("warm-up", rate, self.warm_up);
         loop {
-            lasting("warm-up", rate, self.warm_up);
             if let Some(Step { rate, audit, .. }) = lasting("long load", rate, self.long) {
                 let memory: usize =
                     side.nodes.iter().map(|it| resident_bytes_of(it.child.id()) >> 20).sum();
@@ -130,7 +134,7 @@ impl Search {
         }
     }
 
-    /// Runs one load, and prints its row.
+    /// Runs one load until it ends or cannot last, and prints its row.
     fn step(
         &self,
         side: &Side<'_>,
@@ -152,26 +156,35 @@ impl Search {
         let hoteliers = demand.hoteliers(dice);
         let to = &side.addresses;
         let is_long = time == self.long;
+        let data_dirs =
+            Vec::from_iter(side.nodes.iter().filter(|_| is_long).map(|it| it.dir.join("data")));
+        let tolerances = Arc::new([
+            Tolerance::new(READS_P99, reads * time.as_secs_f64()),
+            Tolerance::new(WRITES_P99, (buys + rates) * time.as_secs_f64()),
+        ]);
+        let is_lost = || tolerances.iter().any(Tolerance::is_exceeded);
+        let [after_read, after_write] = [0, 1].map(|kind: usize| {
+            let tolerances = Arc::clone(&tolerances);
+            move |status: u16, latency: Duration| {
+                tolerances[kind].record(status, latency);
+                !tolerances.iter().any(Tolerance::is_exceeded)
+            }
+        });
         let used = || [CpuTime::of_all(&side.processes), CpuTime::of(std::process::id())];
         let [server, client] = used();
-        let (reads, mut writes, rates, audit) = thread::scope(|scope| {
-            let snapshots = scope.spawn(|| {
-                side.nodes.iter().filter(|_| is_long).try_for_each(|node| {
-                    thread::sleep(time / 5);
-                    node.ops("POST", "snapshot", "").map(drop)
-                })
-            });
-            let done = runtime()?.block_on(async {
+        let start = now();
+        let audit_dice = Dice::new(dice.next());
+        let (reads, mut writes, rates, audit) = with_snapshots(&data_dirs, time, || {
+            runtime()?.block_on(async {
                 tokio::try_join!(
-                    load_over(to, readers, Pace::Open(reads), time),
-                    load_over(to, buyers, Pace::Open(buys), time),
-                    load_over(to, hoteliers, Pace::Open(rates), time),
-                    audit(to[to.len() - 1], &demand.market, Dice::new(dice.next()), now() + time),
+                    load_over(to, readers, Pace::Open(reads), time, after_read),
+                    load_over(to, buyers, Pace::Open(buys), time, after_write.clone()),
+                    load_over(to, hoteliers, Pace::Open(rates), time, after_write),
+                    audit(to[to.len() - 1], &demand.market, audit_dice, now() + time, is_lost),
                 )
-            });
-            snapshots.join().map_err(|_| anyhow!("a snapshot panicked"))??;
-            done
+            })
         })?;
+        let time = if is_lost() { reads.time } else { time };
         let [server_now, client_now] = used();
         let (server, client) = (server_now.since(&server), client_now.since(&client));
 
@@ -180,12 +193,13 @@ impl Search {
             Vec::from_iter([&reads, &writes, &rates].into_iter().flat_map(|it| it.failed.clone()));
         writes.latencies.add(&rates.latencies);
         let p99 = |done: &Done| done.latencies.at(0.99);
-        let lasts = failed.is_empty() && p99(&reads) <= READS_P99 && p99(&writes) <= WRITES_P99;
+        let is_prompt = p99(&reads) <= READS_P99 && p99(&writes) <= WRITES_P99;
+        let lasts = is_prompt && failed.is_empty() && !is_lost();
         let count = reads.latencies.count() + writes.latencies.count() + audit.requests;
-        let offered = time * available_parallelism()?.get() as u32;
+        let offered = start.elapsed() * available_parallelism()?.get() as u32;
         let busy = (server.total() + client.total()).div_duration_f64(offered);
         let remark = format!(
-            "p99 {} and {}; {refused} holds refused; {}{:.0} % busy; server {}",
+            "p99 {} and {} in {time:.0?}; {refused} holds refused; {}{:.0} % busy; server {}",
             short(p99(&reads)),
             short(p99(&writes)),
             if failed.is_empty() { String::new() } else { format!("failed {failed:?}; ") },

@@ -170,9 +170,12 @@ pub fn free_addresses(count: usize) -> std::io::Result<Vec<SocketAddr>> {
 }
 
 /// Runs the role for which this process was started; `false` if a person started it.
+#[allow(unsafe_code)] // The allocator's setting.
 pub fn run_role() -> anyhow::Result<bool> {
     let Ok(role) = std::env::var(ROLE) else { return Ok(false) };
     if role == "cli" {
+        // SAFETY: `main` calls this first, so there is no other thread yet.
+        unsafe { holdfast_server::allocator::keep_freed_memory() };
         ensure!(holdfast_server::cli::main() == ExitCode::SUCCESS, "the command failed");
         return Ok(true);
     }

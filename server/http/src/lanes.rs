@@ -114,7 +114,7 @@ impl Lanes {
     /// Returns a place for a request, possibly after a short wait; 503 if there is none.
     ///
     /// While the node has few requests at work, a short read stays on its thread: moving to another
-    /// and back would take much of its time.
+    /// and back would take much of its time. A thread that lags passes it on before it sheds any.
     pub async fn enter(&self, class: Class, is_short: bool) -> Result<LanePermit, Problem> {
         let lane = match class {
             Class::Read => &self.reads,
@@ -126,7 +126,8 @@ impl Lanes {
             return Err(shed(class));
         }
         let (permit, waited) = lane.enter().await.ok_or_else(|| shed(class))?;
-        let is_crowded = || lane.is_crowded() && !(is_short && self.at_work() <= self.few);
+        let stays = || is_short && self.at_work() <= self.few && !self.shared.is_late();
+        let is_crowded = || lane.is_crowded() && !stays();
         let moves = class == Class::Read
             && (waited || is_crowded() || {
                 // Everything that is ready has its turn first, and is counted.
@@ -508,6 +509,19 @@ mod tests {
         }
         drop(running);
         assert!(lanes.enter(Class::Read, false).await.is_ok());
+    }
+
+    #[tokio::test]
+    async fn a_thread_that_begins_to_lag_passes_short_reads_on_until_it_has_caught_up() {
+        let lanes = Lanes::open().unwrap();
+        let _others = lanes.reads.places.acquire_many(processors() as u32).await;
+        for (late, moves) in
+            [(LAG_READS_MAX, false), (LAG_READS_MAX * 2, true), (Duration::ZERO, false)]
+        {
+            lanes.shared.saw(late);
+            let place = lanes.enter(Class::Read, true).await.ok().unwrap();
+            assert_eq!(place.threads.is_some(), moves, "{late:?}");
+        }
     }
 
     #[tokio::test]

@@ -26,6 +26,8 @@ thread_local!(static OWN: OnceCell<Arc<Shedding>> = const { OnceCell::new() });
 pub(crate) struct Shedding {
     /// The lag at the last checks.
     looks: Mutex<[Duration; LAG_LOOKS]>,
+    /// Whether the last of them was too long for reads. Relaxed: it publishes nothing.
+    is_late: AtomicBool,
     /// By class.
     shares: [Share; Class::ALL.len()],
     /// Holds that will pass instead of being shed. Relaxed: it publishes nothing.
@@ -61,6 +63,11 @@ impl Shedding {
             }
             own.shares[class as usize].sheds() && !(class == Class::Hold && own.spares())
         })
+    }
+
+    /// Whether this thread has begun to lag, so that it will shed reads unless it catches up.
+    pub(super) fn is_late(&self) -> bool {
+        OWN.with(|own| own.get().map_or(self, Arc::as_ref).is_late.load(Ordering::Relaxed))
     }
 
     /// Records that a hold on this thread was refused for lack of rooms.
@@ -109,6 +116,7 @@ impl Shedding {
             }
             looks.iter().min().copied().unwrap_or_default()
         };
+        self.is_late.store(late > Class::Read.lag_max(), Ordering::Relaxed);
         self.spares_none.store(standing > LAG_SOLD_OUT_MAX, Ordering::Relaxed);
         for (share, class) in self.shares.iter().zip(Class::ALL) {
             share.adjust(standing > class.lag_max());

@@ -54,7 +54,7 @@ usage: bench [OPTION...] [NAME...]
 
   marketplace
             the highest rate of a marketplace's load that lasts five minutes, beside PostgreSQL without and with a
-            cache; it needs 20 GiB of memory, 40 GB of disk and an hour, so only where it is named; or some of its
+            cache; it needs 20 GiB of memory, 50 GB of disk and up to two hours, so only where it is named; or some of its
             parts: marketplace-search, marketplace-one, marketplace-peers, marketplace-three
   targets   holds, bookings and the mirror beside Redis, Valkey and PostgreSQL; or one of its groups:
             targets-single, targets-batches, targets-bookings, targets-follower, targets-mirror

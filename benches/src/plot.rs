@@ -13,7 +13,7 @@ static DIRECTORY: OnceLock<PathBuf> = OnceLock::new();
 
 const BAR: u32 = 22;
 const GAP: u32 = 10;
-const LABELS: u32 = 270;
+const LABELS: u32 = 320;
 const BARS: u32 = 360;
 const WIDTH: u32 = LABELS + BARS + 110;
 const TOP: u32 = 58;

@@ -117,6 +117,7 @@ impl Search {
             rate *= STEP;
         }
         lasting("warm-up", rate, self.warm_up);
+        let mut tried_since = now();
         loop {
             if let Some(Step { rate, audit, .. }) = lasting("long load", rate, self.long) {
                 let memory: usize =
@@ -129,7 +130,11 @@ impl Search {
                 row(side.name, &per_s(rate), &remark);
                 return Ok((rate, stale));
             }
-            rate /= STEP;
+            // Loads end early, so a slow minute of the machine would otherwise cost many steps.
+            if tried_since.elapsed() >= self.long / 3 {
+                rate /= STEP;
+                tried_since = now();
+            }
             ensure!(rate >= RATE_MIN, "no rate lasts");
         }
     }

@@ -62,6 +62,15 @@ impl Node {
         })
     }
 
+    /// A node that returns freed memory at once, so that it does not look like a leak.
+    pub fn returning_memory() -> Self {
+        Self::run("", "", |config| {
+            let mut command = Command::new(program());
+            command.env("MIMALLOC_PURGE_DELAY", "0").args(["serve", "--config"]).arg(config);
+            command
+        })
+    }
+
     /// A node with at most `count` open descriptors.
     pub fn with_descriptors(count: usize, more: &str) -> Self {
         Self::run("", more, |config| {

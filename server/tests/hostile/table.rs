@@ -195,7 +195,7 @@ impl Expect {
 #[test]
 #[ignore = "ci: depends on timing"]
 fn every_hostile_request_gets_exactly_what_the_table_says() {
-    let mut node = Node::start();
+    let mut node = Node::returning_memory();
     let tokens = ["guest", "partner", "admin"].map(|who| (who, node.token(who, "hostile")));
     let kinds = rows::all();
     let mut names: Vec<_> = kinds.iter().flat_map(|(_, rows)| rows).map(|row| &row.name).collect();

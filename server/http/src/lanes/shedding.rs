@@ -53,10 +53,14 @@ impl Shedding {
         OWN.with(|own| Arc::clone(own.get_or_init(Arc::default)))
     }
 
-    /// Whether to shed a request; by this thread's own lag, if that is measured.
+    /// Calls `act` with this thread's own state if its lag is measured, and otherwise with this one.
+    fn with_own<T>(&self, act: impl FnOnce(&Self) -> T) -> T {
+        OWN.with(|own| act(own.get().map_or(self, Arc::as_ref)))
+    }
+
+    /// Whether to shed a request.
     pub(super) fn sheds(&self, class: Class) -> bool {
-        OWN.with(|own| {
-            let own = own.get().map_or(self, Arc::as_ref);
+        self.with_own(|own| {
             if !own.has_requests.load(Ordering::Relaxed) {
                 own.has_requests.store(true, Ordering::Relaxed);
                 own.first_request.notify_one();
@@ -67,15 +71,14 @@ impl Shedding {
 
     /// Whether this thread has begun to lag, so that it will shed reads unless it catches up.
     pub(super) fn is_late(&self) -> bool {
-        OWN.with(|own| own.get().map_or(self, Arc::as_ref).is_late.load(Ordering::Relaxed))
+        self.with_own(|own| own.is_late.load(Ordering::Relaxed))
     }
 
     /// Records that a hold on this thread was refused for lack of rooms.
     pub(super) fn saw_sold_out(&self) {
-        OWN.with(|own| {
-            let spared = &own.get().map_or(self, Arc::as_ref).spared;
+        self.with_own(|own| {
             let more = |count: u32| (count < SHED_SPARED_MAX).then_some(count + 1);
-            let _ = spared.fetch_update(Ordering::Relaxed, Ordering::Relaxed, more);
+            let _ = own.spared.fetch_update(Ordering::Relaxed, Ordering::Relaxed, more);
         });
     }
 

@@ -55,33 +55,25 @@ impl Node {
 
     /// A node with more settings in `[http]` and elsewhere.
     pub fn with_http(http: &str, more: &str) -> Self {
-        Self::run(http, more, |config| {
-            let mut command = Command::new(program());
-            command.args(["serve", "--config"]).arg(config);
-            command
-        })
+        Self::run(http, more, Command::new(program()))
     }
 
     /// A node that returns freed memory at once, so that it does not look like a leak.
     pub fn returning_memory() -> Self {
-        Self::run("", "", |config| {
-            let mut command = Command::new(program());
-            command.env("MIMALLOC_PURGE_DELAY", "0").args(["serve", "--config"]).arg(config);
-            command
-        })
+        let mut command = Command::new(program());
+        command.env("MIMALLOC_PURGE_DELAY", "0");
+        Self::run("", "", command)
     }
 
     /// A node with at most `count` open descriptors.
     pub fn with_descriptors(count: usize, more: &str) -> Self {
-        Self::run("", more, |config| {
-            let mut command = Command::new("sh");
-            let script = format!("ulimit -n {count} && exec \"$0\" \"$@\"");
-            command.args(["-c", &script]).arg(program()).args(["serve", "--config"]).arg(config);
-            command
-        })
+        let script = format!("ulimit -n {count} && exec \"$0\" \"$@\"");
+        let mut command = Command::new("sh");
+        command.args(["-c", &script]).arg(program());
+        Self::run("", more, command)
     }
 
-    fn run(http: &str, more: &str, command: impl FnOnce(&Path) -> Command) -> Self {
+    fn run(http: &str, more: &str, mut command: Command) -> Self {
         let dir = tempfile::tempdir().unwrap();
         let config = dir.path().join("holdfast.toml");
         let any = "address = \"127.0.0.1:0\"\n";
@@ -90,7 +82,8 @@ impl Node {
         let text = format!("{listeners}[limits]\n{NO_RATES}{share}{more}");
         std::fs::write(&config, text).unwrap();
         let data = dir.path().join("data");
-        let server = Server::run(command(&config), &data).unwrap_or_else(|ended| {
+        command.args(["serve", "--config"]).arg(&config);
+        let server = Server::run(command, &data).unwrap_or_else(|ended| {
             panic!("the node ended with {:?} instead of serving:\n{}", ended.code, ended.said)
         });
         let addresses = std::fs::read(data.join("addresses.json")).unwrap();

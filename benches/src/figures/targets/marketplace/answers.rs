@@ -17,7 +17,7 @@ use crate::stopwatch::now;
 const COMPARED: usize = 500;
 /// The pause between two pages that are checked during a load.
 const AUDIT_EVERY: Duration = Duration::from_millis(300);
-const PAST_CACHES: &str = "accept-encoding: gzip\r\ncache-control: no-cache\r\n";
+pub const PAST_CACHES: &str = "accept-encoding: gzip\r\ncache-control: no-cache\r\n";
 
 /// A hotel's id if the reply names one, a plan's id, the total, and the available rooms.
 type Offer = [Value; 4];

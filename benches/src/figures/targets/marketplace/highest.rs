@@ -9,21 +9,26 @@ use std::time::Duration;
 
 use anyhow::ensure;
 
-use super::answers::{Audit, audit};
+use super::answers::{Audit, PAST_CACHES, audit};
 use super::demand::{Demand, is_refusal, mix};
-use super::tolerance::Tolerance;
+use super::tolerance::{Kind, Tolerance};
 use crate::cpu_time::CpuTime;
 use crate::dice::{Dice, IS_TRAINING};
 use crate::figures::Scale;
-use crate::figures::targets::node::{Node, with_snapshots};
-use crate::http_load::{Done, Pace, load_over, runtime};
+use crate::figures::targets::get;
+use crate::figures::targets::node::{Node, wait, with_snapshots};
+use crate::http_load::{Done, Pace, Wire, load_over, runtime};
 use crate::machine::resident_bytes_of;
 use crate::peers::shop::CACHED_FOR;
 use crate::report::{per_s, row, short};
 use crate::stopwatch::{now, rate};
 
-const READS_P99: Duration = Duration::from_millis(50);
-const WRITES_P99: Duration = Duration::from_millis(100);
+const READS_P99: Duration = Kind::Read.p99();
+const WRITES_P99: Duration = Kind::Write.p99();
+/// The pause after a load that has failed. A node goes on shedding for up to two seconds.
+const REST: Duration = Duration::from_secs(2);
+/// A side that answers no search for so long after that has died.
+const RECOVERY_MAX: Duration = Duration::from_secs(60);
 const RATE_MIN: f64 = 10.0;
 const RATE_FIRST: f64 = 100.0;
 /// The least step up, and the step down.
@@ -49,6 +54,18 @@ impl<'a> Side<'a> {
         processes.extend(nodes.iter().map(|node| node.child.id()));
         let addresses = nodes.iter().map(|node| node.child.address).collect();
         Self { name, addresses, processes, nodes }
+    }
+
+    /// Waits until an overload is over, so that it does not fail the next load too.
+    fn recover(&self, demand: &Demand) -> anyhow::Result<()> {
+        std::thread::sleep(REST);
+        let search = demand.market.search(demand.market.trip(&mut Dice::new(5)));
+        let search = get(&search, PAST_CACHES);
+        for address in &self.addresses {
+            let answers = || Ok(matches!(Wire::once(*address, search.as_bytes()), Ok((200, _))));
+            ensure!(wait(RECOVERY_MAX, answers)?, "{} no longer answers searches", self.name);
+        }
+        Ok(())
     }
 }
 
@@ -93,33 +110,37 @@ impl Search {
     /// Returns the rate, and the pages that were stale at it.
     pub fn highest(&self, side: &Side<'_>, demand: &Demand) -> anyhow::Result<(f64, u64)> {
         println!("\n   {}", side.name);
-        let lasting = |label, rate, time| match self.step(side, demand, label, rate, time) {
-            Ok(step) => Some(step).filter(|step| step.lasts),
-            Err(error) => {
+        let lasting = |label, rate, time| {
+            let step = self.step(side, demand, label, rate, time).inspect_err(|error| {
                 row(&format!("{label} at {}", per_s(rate)), "FAILS", &format!("{error:#}"));
-                None
+            });
+            match step {
+                Ok(step) if step.lasts => Ok(Some(step)),
+                _ => side.recover(demand).map(|()| None),
             }
         };
         // A stall of the machine does not end the climb.
-        let trial = |rate| (0..TRIES).find_map(|_| lasting("trial", rate, self.short));
+        let trial = |rate| {
+            (0..TRIES).find_map(|_| lasting("trial", rate, self.short).transpose()).transpose()
+        };
         let (mut rate, mut next) = (RATE_FIRST, RATE_FIRST);
         // A training only needs loads of all sizes.
         let least = if *IS_TRAINING { TRAINING_STEP } else { STEP };
-        while let Some(step) = trial(next) {
+        while let Some(step) = trial(next)? {
             (rate, next) = (next, next * (BUSY / step.busy).clamp(least, 3.0));
         }
         if *IS_TRAINING {
-            lasting("long load", rate / 2.0, self.long);
+            lasting("long load", rate / 2.0, self.long)?;
             return Ok((rate, 0));
         }
         // A large step may have passed it.
-        while rate * STEP * 1.01 < next && trial(rate * STEP).is_some() {
+        while rate * STEP * 1.01 < next && trial(rate * STEP)?.is_some() {
             rate *= STEP;
         }
-        lasting("warm-up", rate, self.warm_up);
+        lasting("warm-up", rate, self.warm_up)?;
         let mut tried_since = now();
         loop {
-            if let Some(Step { rate, audit, .. }) = lasting("long load", rate, self.long) {
+            if let Some(Step { rate, audit, .. }) = lasting("long load", rate, self.long)? {
                 let memory: usize =
                     side.nodes.iter().map(|it| resident_bytes_of(it.child.id()) >> 20).sum();
                 let memory =
@@ -163,18 +184,16 @@ impl Search {
         let is_long = time == self.long;
         let data_dirs =
             Vec::from_iter(side.nodes.iter().filter(|_| is_long).map(|it| it.dir.join("data")));
-        let tolerances = Arc::new([
-            Tolerance::new(READS_P99, reads * time.as_secs_f64()),
-            Tolerance::new(WRITES_P99, (buys + rates) * time.as_secs_f64()),
-        ]);
-        let is_lost = || tolerances.iter().any(Tolerance::is_exceeded);
-        let [after_read, after_write] = [0, 1].map(|kind: usize| {
-            let tolerances = Arc::clone(&tolerances);
+        let seconds = time.as_secs_f64();
+        let tolerance = Arc::new(Tolerance::new(reads * seconds, (buys + rates) * seconds));
+        let is_lost = || tolerance.is_exceeded();
+        let after = |kind: Kind| {
+            let tolerance = Arc::clone(&tolerance);
             move |status: u16, latency: Duration| {
-                tolerances[kind].record(status, latency);
-                !tolerances.iter().any(Tolerance::is_exceeded)
+                tolerance.record(kind, status, latency);
+                !tolerance.is_exceeded()
             }
-        });
+        };
         let used = || [CpuTime::of_all(&side.processes), CpuTime::of(std::process::id())];
         let [server, client] = used();
         let start = now();
@@ -182,9 +201,9 @@ impl Search {
         let (reads, mut writes, rates, audit) = with_snapshots(&data_dirs, time, || {
             runtime()?.block_on(async {
                 tokio::try_join!(
-                    load_over(to, readers, Pace::Open(reads), time, after_read),
-                    load_over(to, buyers, Pace::Open(buys), time, after_write.clone()),
-                    load_over(to, hoteliers, Pace::Open(rates), time, after_write),
+                    load_over(to, readers, Pace::Open(reads), time, after(Kind::Read)),
+                    load_over(to, buyers, Pace::Open(buys), time, after(Kind::Write)),
+                    load_over(to, hoteliers, Pace::Open(rates), time, after(Kind::Write)),
                     audit(to[to.len() - 1], &demand.market, audit_dice, now() + time, is_lost),
                 )
             })

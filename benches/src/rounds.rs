@@ -3,13 +3,15 @@
 use std::time::Duration;
 
 use crate::cpu_time::CpuTime;
+use crate::dice::IS_TRAINING;
 use crate::report::{medians, per_s, row, short};
 use crate::stopwatch::{now, rate};
 
 /// A process is idle if it uses at most a tenth of a processor for this long.
 const IDLE_FOR: Duration = Duration::from_millis(100);
 const IDLE_WITHIN: Duration = Duration::from_secs(60);
-const DISK_SETTLES_IN: Duration = Duration::from_millis(500);
+/// Linux begins to hand freed memory to a virtual machine's host after two seconds.
+const DISK_SETTLES_IN: Duration = Duration::from_secs(5);
 
 /// What one load did, and what it cost the server.
 #[derive(Default)]
@@ -58,7 +60,9 @@ pub fn until_idle(process: u32) -> Duration {
 /// otherwise stall the next server's syncs.
 pub fn until_disk_is_idle() {
     rustix::fs::sync();
-    std::thread::sleep(DISK_SETTLES_IN);
+    if !*IS_TRAINING {
+        std::thread::sleep(DISK_SETTLES_IN);
+    }
 }
 
 /// The medians of one load.

@@ -50,8 +50,14 @@ pub fn run(setup: &Setup<'_>) -> anyhow::Result<()> {
     );
     node.until_mirrored()?;
     settle(&postgres);
-    let plain = plain(&postgres);
+    let plain = load_alone(&postgres, "plain", |table| {
+        format!("CREATE TABLE plain.{table} (LIKE {table});")
+    });
     row("PostgreSQL alone", &short(plain), SETTINGS);
+    settle(&postgres);
+    let alike = load_alone(&postgres, "alike", |table| postgres.psql(&create_alike(table)));
+    let remark = format!("{:.2} × plain tables", alike.div_duration_f64(plain));
+    row("the same with the mirror's partitions", &short(alike), &remark);
     settle(&postgres);
     let (again, status) = timed(|| node.ops("POST", "mirror/resync", ""));
     status?;
@@ -67,15 +73,26 @@ pub fn settle(postgres: &Postgres) {
     postgres.psql("CHECKPOINT");
 }
 
-fn plain(postgres: &Postgres) -> Duration {
-    let mut load = "CREATE SCHEMA plain;".to_owned();
+/// A query for the statements that give the schema `alike` this table, with its partitions and their free space.
+fn create_alike(table: &str) -> String {
+    format!(
+        "SELECT format('CREATE TABLE alike.{table} (LIKE {table}) %s;', 'PARTITION BY ' || pg_get_partkeydef('{table}'::regclass))
+         UNION ALL SELECT format('CREATE TABLE alike.%I PARTITION OF alike.{table} %s WITH (%s);',
+             relname, pg_get_expr(relpartbound, oid), array_to_string(reloptions, ','))
+         FROM pg_class JOIN pg_inherits ON inhrelid = oid WHERE inhparent = '{table}'::regclass"
+    )
+}
+
+/// How long PostgreSQL takes to load the mirror's rows from files into a new schema. `create` returns
+/// the statements that make a table there.
+fn load_alone(postgres: &Postgres, schema: &str, create: impl Fn(&str) -> String) -> Duration {
+    let mut load = format!("CREATE SCHEMA {schema};");
     for (table, key) in postgres.psql(TABLES).lines().filter_map(|line| line.split_once('|')) {
         let file = format!("'{}' (FORMAT binary)", postgres.dir().join(table).display());
         postgres.psql(&format!("COPY (TABLE {table}) TO {file}"));
-        load += &format!(
-            "CREATE TABLE plain.{table} (LIKE {table}); COPY plain.{table} FROM {file};
-             ALTER TABLE plain.{table} ADD {key};"
-        );
+        load += &create(table);
+        load +=
+            &format!("COPY {schema}.{table} FROM {file}; ALTER TABLE {schema}.{table} ADD {key};");
     }
     timed(|| postgres.psql(&load)).0
 }

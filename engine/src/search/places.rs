@@ -47,12 +47,13 @@ pub struct Entry {
     pub sale: Sale,
     pub max_stay: u16,
     pub tax_profile: TaxProfile,
+    /// Without them, a search with children need not read the hotel's record.
+    pub has_age_bands: bool,
     /// Where its offerings end in the chunk; they begin where those of the previous hotel end.
     end: u32,
 }
 
-/// Whether a hotel is on sale, and whether it has the default time zone and currency. One byte, so
-/// that an entry fills three quarters of a cache line.
+/// Whether a hotel is on sale, and whether it has the default time zone and currency.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Sale {
     Off,
@@ -176,6 +177,7 @@ impl Entry {
             sale: Sale::of(hotel),
             max_stay: draft.max_stay,
             tax_profile: draft.tax_profile,
+            has_age_bands: !draft.age_bands.0.is_empty(),
             end: 0,
         }
     }

@@ -110,8 +110,8 @@ impl Reader {
     #[inline]
     fn counted(&self, asked: &SearchRequest<'_>, entry: &Entry) -> Option<(Guests, bool)> {
         let one = asked.same?;
-        if one.children.is_empty() {
-            return Some((Guests { adults: one.adults, children: 0 }, false));
+        if one.children.is_empty() || !entry.has_age_bands {
+            return Some((Guests { adults: one.adults, children: one.children.len() }, false));
         }
         let hotel = self.shared.hotels.get(entry.hotel.0)?;
         let bands = &hotel.as_ref()?.draft.age_bands;

@@ -14,7 +14,7 @@ use crate::archived::{ArchivedError, ArchivedRecord};
 use crate::feed::block::Carried;
 use crate::load::{self, LoadError, Loaded};
 use crate::read::{self, ReadError};
-use crate::{Meta, Shelf, Summary};
+use crate::{Meta, Shelf, Summary, removal};
 
 /// Bytes that can be made durable.
 pub trait Durable: Write {
@@ -88,7 +88,7 @@ impl Files for Machine {
     }
 
     fn remove(&self, path: &Path) -> io::Result<()> {
-        fs::remove_file(path)
+        removal::remove(path)
     }
 
     fn sync(&self, path: &Path) -> io::Result<()> {

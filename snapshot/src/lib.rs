@@ -22,6 +22,7 @@ pub mod limits;
 mod load;
 mod meta;
 mod read;
+mod removal;
 mod shelf;
 mod write;
 

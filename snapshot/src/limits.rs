@@ -1,5 +1,7 @@
 //! Bounds of the stored formats, and of the memory for reading and writing them.
 
+use std::time::Duration;
+
 /// Bytes of records in one block, unless a single record is longer.
 pub const BLOCK_BYTES: usize = 1 << 20;
 /// Longest block of records, in bytes. A record is never longer than a log entry.
@@ -12,6 +14,14 @@ pub const BLOCKS_AHEAD: usize = 4;
 pub const LOAD_THREADS_MAX: usize = 32;
 /// Bytes after which written data is synced. The log's own syncs wait behind them on the disk.
 pub const SYNC_BYTES: usize = 2 << 20;
+/// Bytes from which a removed file is freed in steps. The log's syncs wait for each step.
+pub const FREE_SLOWLY_FROM_BYTES: u64 = 32 << 20;
+/// Bytes of one such step.
+pub const FREE_STEP_BYTES: u64 = 4 << 20;
+/// The pause before each step.
+pub const FREE_PAUSE: Duration = Duration::from_millis(10);
+/// Removed files that wait for those steps, each with a descriptor. Any further one is freed at once.
+pub const FREE_WAITING_MAX: usize = 2;
 /// Snapshots kept on disk: the newest, and the one before it, which may still be read.
 pub const SNAPSHOTS_KEPT: usize = 2;
 /// Longest segment of a backed-up log, in bytes of entries: `SEGMENT_BYTES` and one more entry.

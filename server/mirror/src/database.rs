@@ -3,6 +3,7 @@
 //! Transactions are plain statements, because a connection is dropped after any error.
 //! **Invariant:** dropping it closes the socket, which rolls back and releases the lock.
 
+mod compare;
 mod connect;
 mod fill;
 mod lock;
@@ -12,6 +13,7 @@ mod write;
 use tokio::task::JoinSet;
 use tokio_postgres::Client;
 
+pub use self::compare::Comparison;
 pub use self::fill::FILLING;
 use crate::error::within;
 use crate::limits::{BATCH_WAIT_MAX, LOOK_EVERY, QUERY_WAIT_MAX};

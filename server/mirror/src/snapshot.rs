@@ -13,7 +13,7 @@ use holdfast_replication::{Node, ScanError, Scanned};
 use tokio::sync::mpsc;
 
 use crate::Error;
-use crate::database::{Database, FILLING};
+use crate::database::{Comparison, Database, FILLING};
 use crate::limits::CHUNK_BYTES;
 use crate::rows::{Days, HoldRow, Rows};
 use crate::table::Action;
@@ -35,6 +35,8 @@ pub enum Nights {
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum Target {
     Staging,
+    /// The same, but of sorted tables only the differences are kept. No transaction may be open.
+    Differences,
     /// The tables themselves, which [`Database::begin_fill`] has prepared.
     Empty,
 }
@@ -49,40 +51,63 @@ pub async fn copy(
 ) -> Result<(Night, Days), Error> {
     let (full, mut chunks) = mpsc::channel(1);
     let (rows, source) = (Rows::new(database.version), node.clone());
-    let scan = move || Chunks { rows, nights, full }.scan(&source, index);
+    let scan = move || Chunks { rows, last_id: String::new(), nights, full }.scan(&source, index);
     let scan = tokio::task::spawn_blocking(scan);
     let mut days = Days::new();
-    while let Some(rows) = database.alive_during(chunks.recv()).await? {
+    let mut comparison = Comparison::default();
+    publish_first_night(node, database).await?;
+    while let Some(Chunk { rows, last_id }) = database.alive_during(chunks.recv()).await? {
         if target == Target::Empty {
             database.partition(FILLING, &rows.days).await?;
         }
         days = rows.days;
         for ((action, name), (table, bytes)) in rows.parts {
             let prefix = match target {
-                Target::Staging => "stage_",
+                Target::Staging | Target::Differences => "stage_",
                 Target::Empty if days.contains_key(name) => FILLING,
                 Target::Empty => "",
             };
-            if action != Action::Delete {
-                database.copy(prefix, &table, action, bytes).await?;
+            if action == Action::Delete {
+                continue;
+            }
+            database.copy(prefix, &table, action, bytes).await?;
+            if target == Target::Differences && table.is_sorted {
+                comparison.advance(database, &table, Some(&last_id)).await?;
             }
         }
     }
     scan.await??;
-    for table in database.state().iter().filter(|_| target == Target::Staging) {
-        let key = table.first(table.key, "#");
-        database.run(&format!("ANALYZE stage_{} ({key})", table.name)).await?;
+    for table in database.state().iter().filter(|_| target != Target::Empty) {
+        if target == Target::Differences && table.is_sorted {
+            comparison.advance(database, table, None).await?;
+        } else {
+            let key = table.first(table.key, "#");
+            database.run(&format!("ANALYZE stage_{} ({key})", table.name)).await?;
+        }
     }
-    // Only now: a night that was retired meanwhile may lack rows, which must not be deleted.
+    // Again: a night that was retired meanwhile may lack rows, which must not be deleted.
+    Ok((publish_first_night(node, database).await?, days))
+}
+
+/// Tells the statements of this connection from which night on the engine has all rows.
+async fn publish_first_night(node: &Node, database: &Database) -> Result<Night, Error> {
     let (first_night, _) = node.reader().window().unwrap_or_default();
     database.run(&format!("SET holdfast.first_night = '{first_night}'")).await?;
-    Ok((first_night, days))
+    Ok(first_night)
+}
+
+/// It has rows of one sorted table at most.
+struct Chunk {
+    rows: Rows,
+    /// The room type or rate plan whose nights came last.
+    last_id: String,
 }
 
 struct Chunks {
     rows: Rows,
+    last_id: String,
     nights: Nights,
-    full: mpsc::Sender<Rows>,
+    full: mpsc::Sender<Chunk>,
 }
 
 impl Chunks {
@@ -119,14 +144,22 @@ impl Chunks {
             Nights::Current => first_night,
             Nights::Remembered => state.first_reported(),
         };
-        for room in (0..).map_while(|at| state.room_type(RoomTypeIx(at))) {
+        // In the order of their ids, which is also that of the ids' texts.
+        let mut rooms = Vec::from_iter((0..).map_while(|at| state.room_type(RoomTypeIx(at))));
+        rooms.sort_unstable_by_key(|room| room.id);
+        for room in rooms {
             self.rows.room_type(Action::Insert, state, &room);
             self.rows.cells(state, &room, first, end);
+            self.last_id = room.id.to_string();
             self.send_from(CHUNK_BYTES)?;
         }
-        for plan in (0..).map_while(|at| state.rate_plan(RatePlanIx(at))) {
+        self.send_from(0)?;
+        let mut plans = Vec::from_iter((0..).map_while(|at| state.rate_plan(RatePlanIx(at))));
+        plans.sort_unstable_by_key(|plan| plan.id);
+        for plan in plans {
             self.rows.rate_plan(Action::Insert, state, &plan);
             self.rows.rates(state, &plan, first_night, end);
+            self.last_id = plan.id.to_string();
             self.send_from(CHUNK_BYTES)?;
         }
         Ok(())
@@ -138,7 +171,8 @@ impl Chunks {
             return Ok(());
         }
         let (parts, days) = (std::mem::take(&mut self.rows.parts), self.rows.days.clone());
-        let chunk = Rows { parts, days, ..Rows::default() };
+        let rows = Rows { parts, days, ..Rows::default() };
+        let chunk = Chunk { rows, last_id: self.last_id.clone() };
         self.full.blocking_send(chunk).map_err(|_| ScanError::Stopped)
     }
 }

@@ -18,6 +18,9 @@ pub struct Table {
     pub current: &'static str,
     /// How full the pages of a partition get, in per cent.
     pub fillfactor: u8,
+    /// Whether a snapshot's rows come in the order of the first column, and no two chunks share a
+    /// value of it.
+    pub is_sorted: bool,
 }
 
 /// What to do with a row. A batch does it in this order.
@@ -69,6 +72,7 @@ impl Table {
         unit: 1,
         current: "true",
         fillfactor: 100,
+        is_sorted: false,
     };
 
     /// The table as this migration leaves it.
@@ -141,25 +145,43 @@ impl Table {
         format!("{statement}; TRUNCATE stage_{name}")
     }
 
-    /// Makes the current rows equal to the staged ones, and writes only those that differ.
-    pub fn replace(&self) -> String {
+    /// Creates the temporary table of the rows that differ.
+    pub fn begin_comparison(&self) -> String {
+        let name = self.name;
+        format!(
+            "CREATE TEMPORARY TABLE differing_{name} (LIKE stage_{name}, is_gone bool, is_new bool)"
+        )
+    }
+
+    /// Notes where the staged rows differ from those of the table that meet the condition `among`,
+    /// and empties the staging table.
+    pub fn compare(&self, among: &str) -> String {
         let Self { name, current, .. } = self;
-        let all = self.all("#");
         let same_key = self.matches(self.key);
-        let (key, set) = (self.first(self.key, "coalesce(s.#, t.#) AS #"), self.values("# = s.#"));
+        let key = self.first(self.key, "coalesce(s.#, t.#)");
         let (old, new) = (self.values("t.#"), self.values("s.#"));
         let (is_gone, is_new) = (self.first(1, "s.# IS NULL"), self.first(1, "t.# IS NULL"));
         // One pass over both tables finds them. Usually they are few.
         format!(
-            "CREATE TEMPORARY TABLE differing AS SELECT {key}, {new}, {is_gone} AS is_gone, {is_new} AS is_new
-             FROM stage_{name} s FULL JOIN {name} t ON {same_key}
+            "INSERT INTO differing_{name} SELECT {key}, {new}, {is_gone}, {is_new}
+             FROM stage_{name} s FULL JOIN (SELECT * FROM {name} WHERE {among}) t ON {same_key}
              WHERE CASE WHEN {is_gone} THEN {current} ELSE {is_new} OR ({old}) IS DISTINCT FROM ({new}) END;
-             TRUNCATE stage_{name};
-             ANALYZE differing;
-             DELETE FROM {name} t USING differing s WHERE is_gone AND {same_key};
-             UPDATE {name} t SET {set} FROM differing s WHERE NOT (is_gone OR is_new) AND {same_key};
-             INSERT INTO {name} ({all}) SELECT {all} FROM differing WHERE is_new;
-             DROP TABLE differing"
+             TRUNCATE stage_{name}"
+        )
+    }
+
+    /// Writes the rows that differ. One that has become history since its comparison is not deleted.
+    pub fn replace(&self) -> String {
+        let Self { name, current, .. } = self;
+        let all = self.all("#");
+        let same_key = self.matches(self.key);
+        let set = self.values("# = s.#");
+        format!(
+            "ANALYZE differing_{name};
+             DELETE FROM {name} t USING differing_{name} s WHERE is_gone AND {same_key} AND ({current});
+             UPDATE {name} t SET {set} FROM differing_{name} s WHERE NOT (is_gone OR is_new) AND {same_key};
+             INSERT INTO {name} ({all}) SELECT {all} FROM differing_{name} WHERE is_new;
+             DROP TABLE differing_{name}"
         )
     }
 }

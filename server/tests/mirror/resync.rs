@@ -2,13 +2,17 @@
 
 use std::time::Duration;
 
-use holdfast_engine::command::Transact;
-use holdfast_engine::limits::TEXT_BYTES_MAX;
+use holdfast_engine::ari::{Change, Line, OnConflict, Target};
+use holdfast_engine::command::{AddRatePlan, AddRoomType, Allot, Transact};
+use holdfast_engine::ids::{HotelIx, RatePlanId, RoomTypeId};
+use holdfast_engine::limits::{RATE_PLANS_PER_ROOM_TYPE_MAX, TEXT_BYTES_MAX};
+use holdfast_engine::money::Amount;
 use holdfast_engine::registry::{Note, Topic};
-use holdfast_engine::{Command, Verb};
+use holdfast_engine::{Command, Verb, Weekdays};
 use holdfast_replication::feed::Position;
 
 use super::rig::{DISCONNECT, Rig};
+use crate::world::{ADMIN, PARTNER, drafts, night};
 
 /// A digest of what readers see.
 const SEEN: &str = "SELECT md5(string_agg(row, '' ORDER BY row)) FROM (
@@ -101,6 +105,66 @@ async fn verify_names_differing_rows_and_a_resync_repairs_them() {
     assert_eq!((verified.ok, named.collect::<Vec<_>>()), (false, expected.into()));
     rig.mirror.resync().await.unwrap();
     rig.is_equal().await;
+    assert_eq!(rig.resyncs().await, "empty requested");
+    rig.stop().await;
+}
+
+/// Adds a room type with the most plans, and 38 prices for each. Later ones get lower ids.
+async fn add_priced_room_type(rig: &Rig, number: u128) {
+    let (state, principal) = (rig.node.reader(), ADMIN);
+    let id = RoomTypeId((1_000 - number) << 100);
+    let add = AddRoomType { id, hotel: HotelIx(0), principal, draft: drafts::room_type() };
+    rig.send(vec![Command::plain(Verb::AddRoomType(add))]).await;
+    let room_type = state.room_type_by_id(id).unwrap().ix;
+    let plans = (0..RATE_PLANS_PER_ROOM_TYPE_MAX as u128).map(|plan| RatePlanId(id.0 - plan));
+    let add = |id| AddRatePlan { id, room_type, principal, draft: drafts::rate_plan() };
+    rig.send(plans.clone().map(|id| Command::plain(Verb::AddRatePlan(add(id)))).collect()).await;
+    let lines = plans.zip(1..).map(|(id, seq)| Line {
+        seq,
+        target: Target::RoomType(room_type),
+        rate_plan: Some(state.rate_plan_by_id(id).unwrap().ix),
+        from: night(1),
+        to: night(38),
+        days: Weekdays::ALL,
+        change: Change { price: Some(Amount(100_000)), ..Change::default() },
+        on_conflict: OnConflict::Accept,
+    });
+    let allot =
+        Allot { principal, partner: PARTNER, source: id.to_string(), lines: lines.collect() };
+    rig.send(vec![Command::plain(Verb::Allot(allot))]).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "ci: needs PostgreSQL"]
+async fn a_resync_of_more_prices_than_one_chunk_has_writes_exactly_those_that_differ() {
+    let mut rig = Rig::empty(18).await;
+    rig.found().await;
+    for number in 0..24 {
+        add_priced_room_type(&rig, number).await;
+    }
+    rig.resume();
+    rig.is_equal().await;
+    let [wrong, missing, foreign] = [2, 3, 4].map(night);
+    let others = format!(
+        "SELECT count(*), string_agg(DISTINCT xmin::text, ' ') FROM rate_plan_prices
+         WHERE price_minor = 100000 AND night NOT IN ('{wrong}', '{missing}')"
+    );
+    // Rows that the engine lacks lie after every plan, and before and after all of them.
+    rig.sql(&format!(
+        "UPDATE rate_plan_prices SET price_minor = 1 WHERE night = '{wrong}';
+         DELETE FROM rate_plan_prices WHERE night = '{missing}';
+         INSERT INTO rate_plan_prices (rate_plan_id, night, currency, closed, closed_to_arrival, closed_to_departure)
+         SELECT id, '{foreign}', 'THB', true, true, true
+         FROM (SELECT id || 'x' FROM rate_plans UNION VALUES (''), ('ก')) ids (id)"
+    ));
+    let before = rig.sql(&others);
+    assert!(
+        before.starts_with(&format!("{}|", 24 * RATE_PLANS_PER_ROOM_TYPE_MAX * 36)),
+        "{before}"
+    );
+    rig.mirror.resync().await.unwrap();
+    rig.is_equal().await;
+    assert_eq!(rig.sql(&others), before);
     assert_eq!(rig.resyncs().await, "empty requested");
     rig.stop().await;
 }

@@ -16,11 +16,11 @@ use crate::table::{Action, Table, table};
 const KEPT: &str = "t.night >= (SELECT current_setting('holdfast.first_night')::date)";
 
 table! {
-    INVENTORY { name: "inventory", key: 2, unit: 2, current: KEPT, fillfactor: 45 }
-    fn cell(hotel: &Hotel, room: &RoomType, night: Night, cell: Cell, given: Given), month = night;
-    room_type_id: Text = room.id,
+    INVENTORY { name: "inventory", key: 2, unit: 2, current: KEPT, fillfactor: 45, is_sorted: true }
+    fn cell(hotel_id: &str, room_type_id: &str, night: Night, cell: Cell, given: Given), month = night;
+    room_type_id: Text = room_type_id,
     night: Date = night,
-    hotel_id: Text = hotel.id,
+    hotel_id: Text = hotel_id,
     allotment: Int4 = cell.allotment(),
     overbook: Int4 = cell.overbook(),
     blocked: Int4 = cell.blocked(),
@@ -31,9 +31,9 @@ table! {
 }
 
 table! {
-    PRICES { name: "rate_plan_prices", key: 2, unit: 2, current: KEPT, fillfactor: 45 }
-    fn rate(hotel: &Hotel, plan: &RatePlan, night: Night, rate: RateWord), month = night;
-    rate_plan_id: Text = plan.id,
+    PRICES { name: "rate_plan_prices", key: 2, unit: 2, current: KEPT, fillfactor: 45, is_sorted: true }
+    fn rate(hotel: &Hotel, rate_plan_id: &str, night: Night, rate: RateWord), month = night;
+    rate_plan_id: Text = rate_plan_id,
     night: Date = night,
     price_minor: Int8 = rate.price(),
     currency: Text = hotel.draft.currency,
@@ -54,10 +54,12 @@ impl Rows {
         let cells = state.cells_ever(room.ix, from, to);
         let withdrawn = state.out_of_order(room.ix);
         let first = state.first_reported();
+        // Once, because writing an id costs more than the rest of a row.
+        let (hotel_id, id) = (hotel.id.to_string(), room.id.to_string());
         for (night, cell) in from.until(to.plus(1)).zip(cells).filter(|it| it.0 >= first) {
             match (cell.0, withdrawn.given(night, cell)) {
-                (0, Given { rooms: 0, .. }) => self.empty_night(&INVENTORY, room.id, night),
-                (_, given) => self.cell(Action::Upsert, &hotel, room, night, cell, given),
+                (0, Given { rooms: 0, .. }) => self.empty_night(&INVENTORY, &id, night),
+                (_, given) => self.cell(Action::Upsert, &hotel_id, &id, night, cell, given),
             }
         }
     }
@@ -66,17 +68,18 @@ impl Rows {
     pub fn rates(&mut self, state: &Reader, plan: &RatePlan, from: Night, to: Night) {
         let hotel = state.room_type(plan.room_type).and_then(|room| state.hotel(room.hotel));
         let Some(hotel) = hotel else { return };
+        let id = plan.id.to_string();
         for (night, rate) in still_kept(state, state.rates(plan.ix, from, to)) {
             match rate.with_overlaid(false).0 {
-                0 => self.empty_night(&PRICES, plan.id, night),
-                _ => self.rate(Action::Upsert, &hotel, plan, night, rate),
+                0 => self.empty_night(&PRICES, &id, night),
+                _ => self.rate(Action::Upsert, &hotel, &id, night, rate),
             }
         }
     }
 
-    fn empty_night(&mut self, table: &'static Table, id: impl Fits<Text>, night: Night) {
+    fn empty_night(&mut self, table: &'static Table, id: &str, night: Night) {
         let out = self.begin(table, Action::Delete);
-        id.put(out);
+        Fits::<Text>::put(id, out);
         night.put(out);
     }
 }

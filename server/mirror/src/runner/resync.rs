@@ -114,7 +114,13 @@ impl Runner<'_> {
     /// The same for tables that have rows.
     async fn replace(&mut self, index: u64, reason: Reason) -> Result<Night, Error> {
         let database = &mut self.database;
-        let staged = copy(&self.mirror.node, index, Nights::Remembered, Target::Staging, database);
+        for table in database.state() {
+            // Now, because another type would fail a comparison with a less clear error.
+            database.check_types(&table).await?;
+            database.run(&table.begin_comparison()).await?;
+        }
+        let node = &self.mirror.node;
+        let staged = copy(node, index, Nights::Remembered, Target::Differences, database);
         let (first_night, days) = staged.await?;
         database.partition("", &days).await?;
         database.run("BEGIN; SET LOCAL enable_nestloop = off").await?;
@@ -123,6 +129,9 @@ impl Runner<'_> {
         }
         for table in database.state() {
             database.check_types(&table).await?;
+            if !table.is_sorted {
+                database.run(&table.compare("true")).await?;
+            }
             database.run(&table.replace()).await?;
         }
         Ok(first_night)

@@ -182,15 +182,10 @@ impl Reader {
         let query = asked.query;
         let mut best: Sums = [None, None];
         let hotel = OnceCell::new();
-        // The hotel's record is only needed for children and for the few offerings with special
-        // rules.
+        // The hotel's record is only needed for the few offerings with special rules.
         let hotel = || hotel.get_or_init(|| self.hotel(candidate.entry.hotel)).as_deref();
-        let guests = match one.children.as_slice() {
-            [] => Guests { adults: one.adults, children: 0 },
-            ages => match hotel() {
-                Some(hotel) => hotel.draft.age_bands.count(one.adults, ages),
-                None => return Looked::Nothing,
-            },
+        let Some((guests, is_by_age)) = self.counted(one, candidate.entry) else {
+            return Looked::Nothing;
         };
         let mut room_type = None;
         for (at, offering) in candidate.offerings.iter().enumerate() {
@@ -207,8 +202,7 @@ impl Reader {
                 return Looked::ToBeSplit;
             }
             // Usually the price is the same for every party, and `open` has already summed it up.
-            let has_bands = || hotel().is_some_and(|hotel| !hotel.draft.age_bands.0.is_empty());
-            let sum = if !simple || (!one.children.is_empty() && has_bands()) {
+            let sum = if !simple || is_by_age {
                 hotel().and_then(|hotel| self.list_sum(query, hotel, offering, one))
             } else {
                 Some(sum)
@@ -224,6 +218,16 @@ impl Reader {
             }
         }
         if best.iter().any(Option::is_some) { Looked::Sums(best) } else { Looked::Nothing }
+    }
+
+    /// The guests of a room as a hotel counts them, and whether it may charge for the children.
+    #[inline]
+    fn counted(&self, one: &room::Guests, entry: &Entry) -> Option<(Guests, bool)> {
+        if one.children.is_empty() || !entry.has_age_bands {
+            return Some((Guests { adults: one.adults, children: one.children.len() }, false));
+        }
+        let hotel = self.shared.hotels.get(entry.hotel.0)?;
+        Some((hotel.as_ref()?.draft.age_bands.count(one.adults, &one.children), true))
     }
 
     /// Available rooms of the offering's type. Offerings are sorted by room type, so its cells are

@@ -87,7 +87,8 @@ impl Reader {
         nights: &NightSummaries<'_>,
     ) -> Rank {
         let Candidate { entry, offerings, .. } = *candidate;
-        let Some((guests, is_by_age)) = self.counted(asked, entry) else { return Rank::Unknown };
+        let counted = asked.same.and_then(|one| self.counted(one, entry));
+        let Some((guests, is_by_age)) = counted else { return Rank::Unknown };
         let Guests { adults, children } = guests;
         let summary = nights.get(entry.hotel, adults, || self.summarise(asked, *candidate, adults));
         let Some(summary) = summary else { return Rank::Unknown };
@@ -104,18 +105,6 @@ impl Reader {
         candidate.cheapest = cheapest.filter(|_| !is_by_age).map(|at| (at, sum));
         let least = if summary.adds_taxes() { asked.with_taxes(entry, sum) } else { sum };
         asked.least_key(candidate, (1, least)).map_or(Rank::Unknown, Rank::AtLeast)
-    }
-
-    /// The guests of the room as a hotel counts them, and whether it may charge for the children.
-    #[inline]
-    fn counted(&self, asked: &SearchRequest<'_>, entry: &Entry) -> Option<(Guests, bool)> {
-        let one = asked.same?;
-        if one.children.is_empty() || !entry.has_age_bands {
-            return Some((Guests { adults: one.adults, children: one.children.len() }, false));
-        }
-        let hotel = self.shared.hotels.get(entry.hotel.0)?;
-        let bands = &hotel.as_ref()?.draft.age_bands;
-        Some((bands.count(one.adults, &one.children), !bands.0.is_empty()))
     }
 }
 

@@ -55,7 +55,9 @@ pub async fn copy(
     let scan = tokio::task::spawn_blocking(scan);
     let mut days = Days::new();
     let mut comparison = Comparison::default();
-    publish_first_night(node, database).await?;
+    if target == Target::Differences {
+        publish_first_night(node, database).await?;
+    }
     while let Some(Chunk { rows, last_id }) = database.alive_during(chunks.recv()).await? {
         if target == Target::Empty {
             database.partition(FILLING, &rows.days).await?;
@@ -85,7 +87,7 @@ pub async fn copy(
             database.run(&format!("ANALYZE stage_{} ({key})", table.name)).await?;
         }
     }
-    // Again: a night that was retired meanwhile may lack rows, which must not be deleted.
+    // A night that was retired meanwhile may lack rows, which must not be deleted.
     Ok((publish_first_night(node, database).await?, days))
 }
 

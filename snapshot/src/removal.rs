@@ -41,10 +41,13 @@ pub(crate) fn remove(path: &Path) -> io::Result<()> {
 /// Shortens a file until it is empty, unless somebody else can still read it.
 fn shrink(file: &File, mut pause: impl FnMut()) -> io::Result<()> {
     let metadata = file.metadata()?;
+    if metadata.nlink() > 0 {
+        return Ok(());
+    }
     let mut length = metadata.len();
     while length > 0 {
         pause();
-        if metadata.nlink() > 0 || is_open_elsewhere(file) {
+        if is_open_elsewhere(file) {
             break;
         }
         length = length.saturating_sub(FREE_STEP_BYTES);

@@ -11,8 +11,8 @@ use holdfast_blobs::Store;
 use holdfast_engine::digest::Digest;
 use holdfast_replication::GroupId;
 use holdfast_replication::backup::{Replay, StoredEntry};
-use holdfast_snapshot::Shelf;
 use holdfast_snapshot::backup::{Manifest, Segment};
+use holdfast_snapshot::{MACHINE, Shelf};
 
 use super::survey::Survey;
 
@@ -92,7 +92,7 @@ async fn fetch(place: &Store, scratch: &Path, manifest: &Manifest) -> anyhow::Re
     let dir = scratch.join("snapshots");
     let path = crate::snapshot::fetch(place, manifest, &dir).await?.path;
     let replay = tokio::task::block_in_place(|| Replay::begin(&path))?;
-    std::fs::remove_file(&path)?;
+    MACHINE.remove(&path)?;
     // Otherwise the cold records of all snapshots would have to fit into `scratch`.
     Shelf::at(&dir).remove_forgotten(&replay.generations())?;
     ensure!(replay.last() == Some(manifest.index), "it belongs to another entry");

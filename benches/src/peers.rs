@@ -12,7 +12,7 @@ use self::redis::Redis;
 use crate::dice::{Dice, IS_TRAINING};
 use crate::http_load::{Pace, runtime};
 use crate::report::{per_s, row};
-use crate::rounds::{Sample, until_disk_is_idle};
+use crate::rounds::{Sample, until_machine_has_settled};
 
 /// Every database has this many room types, each with [`ROOMS`] on every night of a year.
 pub const ROOM_TYPES: u32 = 2_500;
@@ -80,7 +80,7 @@ impl Peer {
 
     /// Runs a load from one thread. Fails unless the database has stored all that it has answered.
     pub fn measure(&self, work: Work, shape: Shape, time: Duration) -> anyhow::Result<Sample> {
-        until_disk_is_idle();
+        until_machine_has_settled();
         runtime()?.block_on(async {
             let redis = Redis::start(&self.program, &self.scratch, redis::SETTINGS).await?;
             redis.load(work, shape, time).await

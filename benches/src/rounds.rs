@@ -11,7 +11,7 @@ use crate::stopwatch::{now, rate};
 const IDLE_FOR: Duration = Duration::from_millis(100);
 const IDLE_WITHIN: Duration = Duration::from_secs(60);
 /// Linux begins to hand freed memory to a virtual machine's host after two seconds.
-const DISK_SETTLES_IN: Duration = Duration::from_secs(5);
+const MACHINE_SETTLES_IN: Duration = Duration::from_secs(5);
 
 /// What one load did, and what it cost the server.
 #[derive(Default)]
@@ -56,12 +56,12 @@ pub fn until_idle(process: u32) -> Duration {
     }
 }
 
-/// Waits until the disk has written and discarded what the previous load has left, which would
+/// Waits until the machine has written and freed what the previous load has left, which would
 /// otherwise stall the next server's syncs.
-pub fn until_disk_is_idle() {
+pub fn until_machine_has_settled() {
     rustix::fs::sync();
     if !*IS_TRAINING {
-        std::thread::sleep(DISK_SETTLES_IN);
+        std::thread::sleep(MACHINE_SETTLES_IN);
     }
 }
 

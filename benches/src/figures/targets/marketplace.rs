@@ -29,7 +29,7 @@ use crate::peers::shop::stock::{self, Booked};
 use crate::peers::{REDIS_AND_VALKEY, postgres, shop};
 use crate::plot::{self, Bar};
 use crate::report::{Includes, row, short, title};
-use crate::rounds::until_disk_is_idle;
+use crate::rounds::until_machine_has_settled;
 use crate::stopwatch::timed;
 
 const HOTELS: usize = 20_000;
@@ -62,7 +62,7 @@ pub fn run(setup: &Setup<'_>, parts: &[String]) -> anyhow::Result<()> {
     let demand = Demand::new(&node, &market, setup.scale)?;
     let mut rates = Vec::<(&str, f64)>::new();
     let mut measure = |side: Side<'_>| {
-        until_disk_is_idle();
+        until_machine_has_settled();
         let (rate, stale) = search.highest(&side, &demand)?;
         if side.name.starts_with("Holdfast") {
             aims::STALE.measured(stale as f64);

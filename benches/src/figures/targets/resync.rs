@@ -49,19 +49,19 @@ pub fn run(setup: &Setup<'_>) -> anyhow::Result<()> {
         &format!("the node has {peak} MiB at most, and {alone} without a mirror"),
     );
     node.until_mirrored()?;
-    settle(&postgres);
-    let plain = load_alone(&postgres, "plain", |table| {
+    let tables = export(&postgres);
+    let plain = load_alone(&postgres, &tables, "plain", |table| {
         format!("CREATE TABLE plain.{table} (LIKE {table});")
     });
     row("PostgreSQL alone", &short(plain), SETTINGS);
     settle(&postgres);
-    let alike = load_alone(&postgres, "alike", |table| postgres.psql(&create_alike(table)));
-    let remark = format!("{:.2} × plain tables", alike.div_duration_f64(plain));
-    row("the same with the mirror's partitions", &short(alike), &remark);
-    settle(&postgres);
     let (again, status) = timed(|| node.ops("POST", "mirror/resync", ""));
     status?;
     row("a full mirror", &short(again), "");
+    let alike =
+        load_alone(&postgres, &tables, "alike", |table| postgres.psql(&create_alike(table)));
+    let remark = format!("{:.2} × plain tables", alike.div_duration_f64(plain));
+    row("PostgreSQL alone, in such partitions", &short(alike), &remark);
     aims::MIRROR_FIRST.measured(first.div_duration_f64(plain));
     aims::MIRROR_AGAIN.measured(again.div_duration_f64(plain));
     Ok(())
@@ -83,16 +83,38 @@ fn create_alike(table: &str) -> String {
     )
 }
 
-/// How long PostgreSQL takes to load the mirror's rows from files into a new schema. `create` returns
-/// the statements that make a table there.
-fn load_alone(postgres: &Postgres, schema: &str, create: impl Fn(&str) -> String) -> Duration {
+/// A table of the mirror, and the file that has its rows.
+struct Exported {
+    name: String,
+    primary_key: String,
+    /// With its format, as `COPY` takes it.
+    file: String,
+}
+
+fn export(postgres: &Postgres) -> Vec<Exported> {
+    let export = |(name, primary_key): (&str, &str)| {
+        let file = format!("'{}' (FORMAT binary)", postgres.dir().join(name).display());
+        postgres.psql(&format!("COPY (TABLE {name}) TO {file}"));
+        Exported { name: name.to_owned(), primary_key: primary_key.to_owned(), file }
+    };
+    postgres.psql(TABLES).lines().filter_map(|line| line.split_once('|')).map(export).collect()
+}
+
+/// How long PostgreSQL takes to load these tables into a new schema. `create` returns the statements
+/// that make a table there.
+fn load_alone(
+    postgres: &Postgres,
+    tables: &[Exported],
+    schema: &str,
+    create: impl Fn(&str) -> String,
+) -> Duration {
     let mut load = format!("CREATE SCHEMA {schema};");
-    for (table, key) in postgres.psql(TABLES).lines().filter_map(|line| line.split_once('|')) {
-        let file = format!("'{}' (FORMAT binary)", postgres.dir().join(table).display());
-        postgres.psql(&format!("COPY (TABLE {table}) TO {file}"));
-        load += &create(table);
-        load +=
-            &format!("COPY {schema}.{table} FROM {file}; ALTER TABLE {schema}.{table} ADD {key};");
+    for Exported { name, primary_key, file } in tables {
+        load += &create(name);
+        load += &format!(
+            "COPY {schema}.{name} FROM {file}; ALTER TABLE {schema}.{name} ADD {primary_key};"
+        );
     }
+    settle(postgres);
     timed(|| postgres.psql(&load)).0
 }

@@ -19,7 +19,7 @@ use super::catalogue::{Catalogue, Size};
 use super::{get, node};
 use crate::child::Child;
 use crate::http_load::Wire;
-use crate::rounds::{Sample, until_disk_is_idle, until_idle};
+use crate::rounds::{Sample, until_idle, until_machine_has_settled};
 use crate::stopwatch::now;
 
 /// The name of the last release in the rows.
@@ -169,7 +169,7 @@ impl Server {
         time: Duration,
         load: impl FnOnce() -> anyhow::Result<Sample>,
     ) -> anyhow::Result<Sample> {
-        until_disk_is_idle();
+        until_machine_has_settled();
         node::with_snapshots(&[self.dir.path().join("data")], time, load)
     }
 

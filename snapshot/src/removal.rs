@@ -85,6 +85,8 @@ fn is_open_elsewhere(_: &File) -> bool {
 
 #[cfg(all(test, target_os = "linux"))]
 mod tests {
+    use std::os::unix::fs::OpenOptionsExt;
+
     use tempfile::TempDir;
 
     use super::*;
@@ -128,6 +130,21 @@ mod tests {
         fs::remove_file(path).unwrap();
         shrink(&file, || ()).unwrap();
         assert_eq!(length_of(&file), LENGTH);
+    }
+
+    #[test]
+    fn only_a_large_file_is_shrunk_after_its_removal() {
+        let remove_watched = |length| {
+            let (dir, path, _) = sparse_file(length);
+            // Such a descriptor cannot read, so it does not keep the file whole.
+            let watcher = OpenOptions::new().read(true).custom_flags(libc::O_PATH).open(&path);
+            remove(&path).unwrap();
+            (dir, watcher.unwrap())
+        };
+        let (_first, small) = remove_watched(LENGTH);
+        let (_second, large) = remove_watched(FREE_SLOWLY_FROM_BYTES);
+        (0..3_000).take_while(|_| length_of(&large) > 0).for_each(|_| thread::sleep(FREE_PAUSE));
+        assert_eq!((length_of(&small), length_of(&large)), (LENGTH, 0));
     }
 
     #[test]

@@ -5,6 +5,7 @@ mod connecting;
 mod failures;
 mod following;
 mod operating;
+mod past;
 mod pooler;
 mod reports;
 mod resync;

@@ -23,14 +23,6 @@ pub async fn take(node: &Node) -> Result<u64, Error> {
     Ok(Box::pin(node.snapshots().take()).await?.index)
 }
 
-/// Which nights of the inventory are staged.
-#[derive(Clone, Copy)]
-pub enum Nights {
-    Current,
-    /// Also the retired ones that the engine remembers, without their sold rooms.
-    Remembered,
-}
-
 /// Where the rows go.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum Target {
@@ -41,22 +33,22 @@ pub enum Target {
     Empty,
 }
 
-/// Returns the engine's first night afterwards, and the days that need partitions.
+/// Returns the engine's first night afterwards, and the days that need partitions. The nights before
+/// it lack their sold rooms.
 pub async fn copy(
     node: &Node,
     index: u64,
-    nights: Nights,
     target: Target,
     database: &mut Database,
 ) -> Result<(Night, Days), Error> {
     let (full, mut chunks) = mpsc::channel(1);
     let (rows, source) = (Rows::new(database.version), node.clone());
-    let scan = move || Chunks { rows, last_id: String::new(), nights, full }.scan(&source, index);
+    let scan = move || Chunks { rows, last_id: String::new(), full }.scan(&source, index);
     let scan = tokio::task::spawn_blocking(scan);
     let mut days = Days::new();
     let mut comparison = Comparison::default();
     if target == Target::Differences {
-        publish_first_night(node, database).await?;
+        database.publish_nights(node.reader()).await?;
     }
     while let Some(Chunk { rows, last_id }) = database.alive_during(chunks.recv()).await? {
         if target == Target::Empty {
@@ -69,9 +61,6 @@ pub async fn copy(
                 Target::Empty if days.contains_key(name) => FILLING,
                 Target::Empty => "",
             };
-            if action == Action::Delete {
-                continue;
-            }
             database.copy(prefix, &table, action, bytes).await?;
             if target == Target::Differences && table.is_sorted {
                 comparison.advance(database, &table, Some(&last_id)).await?;
@@ -87,15 +76,8 @@ pub async fn copy(
             database.run(&format!("ANALYZE stage_{} ({key})", table.name)).await?;
         }
     }
-    // A night that was retired meanwhile may lack rows, which must not be deleted.
-    Ok((publish_first_night(node, database).await?, days))
-}
-
-/// Tells the statements of this connection from which night on the engine has all rows.
-async fn publish_first_night(node: &Node, database: &Database) -> Result<Night, Error> {
-    let (first_night, _) = node.reader().window().unwrap_or_default();
-    database.run(&format!("SET holdfast.first_night = '{first_night}'")).await?;
-    Ok(first_night)
+    // A night that has left the engine meanwhile may lack rows, which must not be deleted.
+    Ok((database.publish_nights(node.reader()).await?, days))
 }
 
 /// It has rows of one sorted table at most.
@@ -108,7 +90,6 @@ struct Chunk {
 struct Chunks {
     rows: Rows,
     last_id: String,
-    nights: Nights,
     full: mpsc::Sender<Chunk>,
 }
 
@@ -142,10 +123,7 @@ impl Chunks {
             self.rows.hotel(Action::Insert, &hotel);
             self.send_from(CHUNK_BYTES)?;
         }
-        let first = match self.nights {
-            Nights::Current => first_night,
-            Nights::Remembered => state.first_reported(),
-        };
+        let first = state.first_reported();
         // In the order of their ids, which is also that of the ids' texts.
         let mut rooms = Vec::from_iter((0..).map_while(|at| state.room_type(RoomTypeIx(at))));
         rooms.sort_unstable_by_key(|room| room.id);
@@ -169,6 +147,8 @@ impl Chunks {
 
     /// Passes the rows on if they have at least this many bytes, with the days of all rows so far.
     fn send_from(&mut self, bytes: usize) -> Result<(), ScanError> {
+        // Empty nights are simply absent. Counting them would make the chunks small.
+        self.rows.parts.retain(|(action, _), _| *action != Action::Delete);
         if self.rows.bytes() < bytes {
             return Ok(());
         }

@@ -13,7 +13,7 @@ use crate::database::Database;
 use crate::error::within;
 use crate::limits::{DIFFERENCES_NAMED_MAX, RESYNC_WAIT_MAX};
 use crate::position::{Progress, Stored};
-use crate::snapshot::{self, Nights, Target};
+use crate::snapshot::{self, Target};
 use crate::table::Table;
 use crate::{Error, Mirror};
 
@@ -63,11 +63,12 @@ impl Mirror {
             let index = snapshot::take(&self.node).await?;
             self.wait_for_runner(&database, index).await?;
             database.run("BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT").await?;
-            snapshot::copy(&self.node, index, Nights::Current, Target::Staging, &mut database)
-                .await?;
+            let (first_night, _) =
+                snapshot::copy(&self.node, index, Target::Staging, &mut database).await?;
             // Afterwards, because the staged rows may be newer than the snapshot too.
             self.stage_moved(&database, index).await?;
             database.run("SET LOCAL enable_nestloop = off").await?;
+            database.close_nights("stage_", Night::default(), first_night).await?;
             let mut verified = Verified { ok: true, index, tables: vec![], differences: vec![] };
             for table in database.state() {
                 verified.compare(&database, &table).await?;

@@ -180,7 +180,7 @@ fn end_stay(found: &Booking) -> Verb {
     }
 }
 
-async fn compare_with_memory(rig: &Rig, round: u32) {
+pub async fn compare_with_memory(rig: &Rig, round: u32) {
     // The node's own ticks may expire holds or archive bookings meanwhile.
     loop {
         let memory = from_memory(rig);

@@ -3,21 +3,36 @@
 //! **Invariant:** sold rooms equal those of their bookings, even if the mirror lagged when the night
 //! was retired, or a no-show was recorded days later.
 
-use holdfast_engine::Night;
+use holdfast_engine::{Night, Reader};
 
 use super::Database;
 use crate::Error;
 
+const FIRST_REPORTED: &str = "(SELECT current_setting('holdfast.first_reported')::date)";
+
 impl Database {
-    /// Counts the retired nights `from..to` anew. Reads all bookings.
-    pub async fn close_nights(&self, from: Night, to: Night) -> Result<(), Error> {
+    /// Tells the statements of this connection from which nights on the engine has all prices and all
+    /// rooms. Returns the former, which is the first night that is not retired.
+    pub async fn publish_nights(&self, state: &Reader) -> Result<Night, Error> {
+        let (first_night, _) = state.window().unwrap_or_default();
+        let first_reported = state.first_reported();
+        self.run(&format!(
+            "SET holdfast.first_night = '{first_night}'; SET holdfast.first_reported = '{first_reported}'"
+        ))
+        .await?;
+        Ok(first_night)
+    }
+
+    /// Counts the retired nights `from..to` anew, in the tables with this prefix. Reads all bookings.
+    pub async fn close_nights(&self, prefix: &str, from: Night, to: Night) -> Result<(), Error> {
         if from >= to {
             return Ok(());
         }
-        let sold = sold(&format!("check_in < '{to}' AND sold_until > '{from}'"));
+        let sold = sold(prefix, &format!("check_in < '{to}' AND sold_until > '{from}'"));
+        self.run(&add_missing(prefix, &sold, from, to)).await?;
         self.run(&format!(
-            "UPDATE inventory t SET held = 0, sold = coalesce(s.sold, 0)
-             FROM inventory was LEFT JOIN ({sold}) s USING (room_type_id, night)
+            "UPDATE {prefix}inventory t SET held = 0, sold = coalesce(s.sold, 0)
+             FROM {prefix}inventory was LEFT JOIN ({sold}) s USING (room_type_id, night)
              WHERE (t.room_type_id, t.night) = (was.room_type_id, was.night)
              AND was.night >= '{from}' AND was.night < '{to}' AND t.night >= '{from}'
              AND t.night < '{to}' AND (was.held, was.sold) <> (0, coalesce(s.sold, 0))"
@@ -49,23 +64,40 @@ impl Database {
 
     /// Adds (`+`) or subtracts (`-`) the rooms of these bookings on the nights before `first`.
     pub async fn shift_past(&self, sign: char, ids: &[String], first: Night) -> Result<(), Error> {
-        if !ids.is_empty() {
-            let shift = format!(
-                "UPDATE inventory t SET sold = t.sold {sign} s.sold FROM ({}) s
-                 WHERE (t.room_type_id, t.night) = (s.room_type_id, s.night)
-                 AND t.night < '{first}'",
-                sold("booking_id = ANY ($1)"),
-            );
-            self.client.execute(&shift, &[&ids]).await?;
+        if ids.is_empty() {
+            return Ok(());
         }
+        let sold = sold("", "booking_id = ANY ($1)");
+        if sign == '+' {
+            self.client.execute(&add_missing("", &sold, Night::default(), first), &[&ids]).await?;
+        }
+        let shift = format!(
+            "UPDATE inventory t SET sold = t.sold {sign} s.sold FROM ({sold}) s
+             WHERE (t.room_type_id, t.night) = (s.room_type_id, s.night) AND t.night < '{first}'"
+        );
+        self.client.execute(&shift, &[&ids]).await?;
         Ok(())
     }
 }
 
-fn sold(items: &str) -> String {
+fn sold(prefix: &str, items: &str) -> String {
     format!(
         "SELECT room_type_id, check_in + nth AS night, sum(rooms) AS sold
-         FROM booking_items, generate_series(0, sold_until - check_in - 1) nth
+         FROM {prefix}booking_items, generate_series(0, sold_until - check_in - 1) nth
          WHERE {items} GROUP BY 1, 2"
+    )
+}
+
+/// Gives an empty row to each of the nights `from..to` in `sold` that has none. The engine has no
+/// cell for a retired night without rooms. The rooms of one that it has forgotten are unknown.
+fn add_missing(prefix: &str, sold: &str, from: Night, to: Night) -> String {
+    let is_among = format!("night >= '{from}' AND night >= {FIRST_REPORTED} AND night < '{to}'");
+    format!(
+        "INSERT INTO {prefix}inventory
+             (room_type_id, night, hotel_id, allotment, overbook, blocked, held, sold, closed, out_of_order)
+         SELECT room_type_id, night, hotel_id, 0, 0, 0, 0, 0, false, 0
+         FROM ({sold}) s JOIN {prefix}room_types ON id = room_type_id
+         WHERE {is_among} AND NOT EXISTS (SELECT FROM {prefix}inventory
+             WHERE (room_type_id, night) = (s.room_type_id, s.night) AND {is_among})"
     )
 }

@@ -15,6 +15,7 @@ use holdfast_engine::report::Earnings;
 use holdfast_engine::state::Revision;
 use holdfast_replication::feed::Owner;
 
+use super::calendars::INVENTORY;
 use super::{Rows, word};
 use crate::binary::Fits;
 use crate::table::{Action, table};
@@ -148,6 +149,8 @@ impl Rows {
             }
         }
         let terms = &booking.terms;
+        // A retired night may get its only row from this booking.
+        self.cover(&INVENTORY, terms.check_in.max(state.first_reported()));
         for ((number, line), rooms) in (1..).zip(&terms.lines).zip(terms.room_numbers()) {
             self.item(Action::Insert, state, booking, number, line, &rooms);
         }

@@ -1,7 +1,7 @@
 //! The rows of nights: rooms and prices.
 //!
 //! Their pages stay half empty, so that rewriting a whole calendar need not touch the index.
-//! **Invariant:** a night that has left the engine keeps its row.
+//! **Invariant:** a night that the engine has forgotten keeps its row.
 
 use holdfast_engine::catalogue::{Hotel, RatePlan, RoomType};
 use holdfast_engine::inventory::{Cell, Given};
@@ -12,11 +12,15 @@ use super::Rows;
 use crate::binary::{Fits, Text};
 use crate::table::{Action, Table, table};
 
-/// Staging a snapshot sets this variable.
+/// `Database::publish_nights` sets these variables.
 const KEPT: &str = "t.night >= (SELECT current_setting('holdfast.first_night')::date)";
+/// A retired night whose last booking has gone may keep an empty row.
+const REMEMBERED: &str = "t.night >= (SELECT current_setting('holdfast.first_reported')::date)
+    AND (t.night >= (SELECT current_setting('holdfast.first_night')::date) OR t.closed
+        OR (t.allotment, t.overbook, t.blocked, t.held, t.sold, t.out_of_order) <> (0, 0, 0, 0, 0, 0))";
 
 table! {
-    INVENTORY { name: "inventory", key: 2, unit: 2, current: KEPT, fillfactor: 45, is_sorted: true }
+    INVENTORY { name: "inventory", key: 2, unit: 2, current: REMEMBERED, fillfactor: 45, is_sorted: true }
     fn cell(hotel_id: &str, room_type_id: &str, night: Night, cell: Cell, given: Given), month = night;
     room_type_id: Text = room_type_id,
     night: Date = night,

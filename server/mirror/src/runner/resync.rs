@@ -16,7 +16,7 @@ use super::Runner;
 use crate::Error;
 use crate::limits::{FEED_SHORT_MS, RESYNC_RETRY_MAX};
 use crate::position::Progress;
-use crate::snapshot::{self, Nights, Target, copy};
+use crate::snapshot::{self, Target, copy};
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Reason {
@@ -72,7 +72,7 @@ impl Runner<'_> {
             self.replace(index, reason).await?
         };
         self.database.drop_lost_revisions().await?;
-        self.database.close_nights(Night::default(), first_night).await?;
+        self.database.close_nights("", Night::default(), first_night).await?;
         let end = Position::after_entry(index);
         let feed = node.change_feed().status();
         // A feed that turns over quickly would drop its oldest changes again before they are written.
@@ -105,8 +105,7 @@ impl Runner<'_> {
             database.check_types(&table).await?;
         }
         database.begin_fill().await?;
-        let copied = copy(&self.mirror.node, index, Nights::Remembered, Target::Empty, database);
-        let (first_night, _) = copied.await?;
+        let (first_night, _) = copy(&self.mirror.node, index, Target::Empty, database).await?;
         database.end_fill().await?;
         Ok(first_night)
     }
@@ -119,9 +118,8 @@ impl Runner<'_> {
             database.check_types(&table).await?;
             database.run(&table.begin_comparison()).await?;
         }
-        let node = &self.mirror.node;
-        let staged = copy(node, index, Nights::Remembered, Target::Differences, database);
-        let (first_night, days) = staged.await?;
+        let (first_night, days) =
+            copy(&self.mirror.node, index, Target::Differences, database).await?;
         database.partition("", &days).await?;
         database.run("BEGIN; SET LOCAL enable_nestloop = off").await?;
         if reason != Reason::Diverged {

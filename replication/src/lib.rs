@@ -84,6 +84,7 @@ mod space;
 mod state_machine;
 mod submit;
 mod suspect;
+pub mod time_slice;
 pub mod verify;
 #[cfg(not(holdfast_sim))]
 pub mod wire;

@@ -77,6 +77,8 @@ mod machine {
     /// Starts a runtime with this many threads, but at least one, called `name`.
     pub(crate) fn own(threads: usize, name: &str) -> io::Result<Runtime> {
         let mut builder = tokio::runtime::Builder::new_multi_thread();
+        // Only workers park, so the threads for blocking work keep the usual slice.
+        builder.on_thread_park(crate::time_slice::shorten);
         let own = builder.worker_threads(threads.max(1)).thread_name(name).enable_all().build()?;
         Ok(Runtime { handle: own.handle().clone(), own: Some(own) })
     }

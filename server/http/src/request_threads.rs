@@ -64,6 +64,7 @@ impl RequestThread {
                 Err(error) => return drop(started.send(Err(error))),
             };
             drop(started.send(Ok(runtime.handle().clone())));
+            holdfast_replication::time_slice::shorten();
             let shedding = Shedding::of_this_thread();
             runtime.spawn(async move { shedding.watch().await });
             // Nothing is ever sent: the channel closes.

@@ -47,6 +47,8 @@ pub type Days = BTreeMap<&'static str, (&'static Table, Night, Night)>;
 pub struct Rows {
     /// The migration whose columns they have.
     pub version: i64,
+    /// Whether they are all rows, so that what is absent needs no deletion.
+    pub is_snapshot: bool,
     pub parts: BTreeMap<(Action, &'static str), (Table, Vec<u8>)>,
     pub days: Days,
     /// The ids of changed bookings that are old enough to have retired nights.

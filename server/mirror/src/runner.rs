@@ -180,10 +180,10 @@ impl Runner<'_> {
     async fn write(&mut self, batch: Batch) -> Result<(), Error> {
         self.database.partition("", &batch.rows.days).await?;
         self.database.run("BEGIN").await?;
-        self.database.publish_nights(self.mirror.node.reader()).await?;
+        let state = self.mirror.node.reader();
         let first_night = self.stored.progress.first_night;
-        self.database.merge(batch.rows, first_night).await?;
-        self.database.close_nights("", first_night, batch.progress.first_night).await?;
+        self.database.merge(batch.rows, first_night, state).await?;
+        self.database.close_nights("", first_night..batch.progress.first_night, state).await?;
         self.commit(batch.progress).await?;
         metrics::counter!("holdfast_mirror_changes_total").increment(batch.changes);
         // Not after a resynchronisation alone, which could then repeat without a pause.

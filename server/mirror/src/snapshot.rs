@@ -42,7 +42,8 @@ pub async fn copy(
     database: &mut Database,
 ) -> Result<(Night, Days), Error> {
     let (full, mut chunks) = mpsc::channel(1);
-    let (rows, source) = (Rows::new(database.version), node.clone());
+    let rows = Rows { is_snapshot: true, ..Rows::new(database.version) };
+    let source = node.clone();
     let scan = move || Chunks { rows, last_id: String::new(), full }.scan(&source, index);
     let scan = tokio::task::spawn_blocking(scan);
     let mut days = Days::new();
@@ -147,8 +148,6 @@ impl Chunks {
 
     /// Passes the rows on if they have at least this many bytes, with the days of all rows so far.
     fn send_from(&mut self, bytes: usize) -> Result<(), ScanError> {
-        // Empty nights are simply absent. Counting them would make the chunks small.
-        self.rows.parts.retain(|(action, _), _| *action != Action::Delete);
         if self.rows.bytes() < bytes {
             return Ok(());
         }

@@ -68,7 +68,8 @@ impl Mirror {
             // Afterwards, because the staged rows may be newer than the snapshot too.
             self.stage_moved(&database, index).await?;
             database.run("SET LOCAL enable_nestloop = off").await?;
-            database.close_nights("stage_", Night::default(), first_night).await?;
+            let retired = Night::default()..first_night;
+            database.close_nights("stage_", retired, self.node.reader()).await?;
             let mut verified = Verified { ok: true, index, tables: vec![], differences: vec![] };
             for table in database.state() {
                 verified.compare(&database, &table).await?;

@@ -104,3 +104,22 @@ async fn verify_finds_a_wrong_night_that_is_over_and_a_resync_repairs_it() {
     }
     rig.stop().await;
 }
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "ci: needs PostgreSQL"]
+async fn a_resync_keeps_the_past_nights_of_a_room_type_that_the_engine_never_had() {
+    let mut rig = with_withdrawn_nights().await;
+    rig.resume();
+    rig.has_equal_state().await;
+    rig.sql(
+        "INSERT INTO inventory SELECT 'rt_theirs', first_night - back, 'htl_theirs', 9, 0, 0, 0, 0, false
+         FROM mirror_position, generate_series(0, 1) back",
+    );
+    rig.mirror.resync().await.unwrap();
+    assert_eq!(
+        rig.sql(&format!("SELECT {PAST} FROM inventory WHERE room_type_id = 'rt_theirs'")),
+        "t"
+    );
+    rig.has_equal_state().await;
+    rig.stop().await;
+}

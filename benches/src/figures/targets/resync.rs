@@ -61,7 +61,7 @@ pub fn run(setup: &Setup<'_>) -> anyhow::Result<()> {
     let alike =
         load_alone(&postgres, &tables, "alike", |table| postgres.psql(&create_alike(table)));
     let remark = format!("{:.2} × plain tables", alike.div_duration_f64(plain));
-    row("PostgreSQL alone, in such partitions", &short(alike), &remark);
+    row("PostgreSQL alone, in the mirror's layout", &short(alike), &remark);
     aims::MIRROR_FIRST.measured(first.div_duration_f64(plain));
     aims::MIRROR_AGAIN.measured(again.div_duration_f64(plain));
     Ok(())

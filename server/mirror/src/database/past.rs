@@ -3,12 +3,12 @@
 //! **Invariant:** sold rooms equal those of their bookings, even if the mirror lagged when the night
 //! was retired, or a no-show was recorded days later.
 
+use std::ops::Range;
+
 use holdfast_engine::{Night, Reader};
 
 use super::Database;
 use crate::Error;
-
-const FIRST_REPORTED: &str = "(SELECT current_setting('holdfast.first_reported')::date)";
 
 impl Database {
     /// Tells the statements of this connection from which nights on the engine has all prices and all
@@ -23,16 +23,23 @@ impl Database {
         Ok(first_night)
     }
 
-    /// Counts the retired nights `from..to` anew, in the tables with this prefix. Reads all bookings.
-    pub async fn close_nights(&self, prefix: &str, from: Night, to: Night) -> Result<(), Error> {
-        if from >= to {
+    /// Counts these retired nights anew, in the tables with this prefix. Reads all bookings.
+    pub async fn close_nights(
+        &self,
+        prefix: &str,
+        nights: Range<Night>,
+        state: &Reader,
+    ) -> Result<(), Error> {
+        if nights.is_empty() {
             return Ok(());
         }
+        let Range { start: from, end: to } = nights;
         let sold = sold(prefix, &format!("check_in < '{to}' AND sold_until > '{from}'"));
-        self.run(&add_missing(prefix, &sold, from, to)).await?;
+        let add_missing = add_missing(prefix, from.max(state.first_reported())..to);
         self.run(&format!(
-            "UPDATE {prefix}inventory t SET held = 0, sold = coalesce(s.sold, 0)
-             FROM {prefix}inventory was LEFT JOIN ({sold}) s USING (room_type_id, night)
+            "WITH s AS ({sold}), added AS ({add_missing})
+             UPDATE {prefix}inventory t SET held = 0, sold = coalesce(s.sold, 0)
+             FROM {prefix}inventory was LEFT JOIN s USING (room_type_id, night)
              WHERE (t.room_type_id, t.night) = (was.room_type_id, was.night)
              AND was.night >= '{from}' AND was.night < '{to}' AND t.night >= '{from}'
              AND t.night < '{to}' AND (was.held, was.sold) <> (0, coalesce(s.sold, 0))"
@@ -63,16 +70,22 @@ impl Database {
     }
 
     /// Adds (`+`) or subtracts (`-`) the rooms of these bookings on the nights before `first`.
-    pub async fn shift_past(&self, sign: char, ids: &[String], first: Night) -> Result<(), Error> {
+    pub async fn shift_past(
+        &self,
+        sign: char,
+        ids: &[String],
+        first: Night,
+        state: &Reader,
+    ) -> Result<(), Error> {
         if ids.is_empty() {
             return Ok(());
         }
         let sold = sold("", "booking_id = ANY ($1)");
-        if sign == '+' {
-            self.client.execute(&add_missing("", &sold, Night::default(), first), &[&ids]).await?;
-        }
+        let first_added = if sign == '+' { state.first_reported() } else { first };
+        let add_missing = add_missing("", first_added..first);
         let shift = format!(
-            "UPDATE inventory t SET sold = t.sold {sign} s.sold FROM ({sold}) s
+            "WITH s AS ({sold}), added AS ({add_missing})
+             UPDATE inventory t SET sold = t.sold {sign} s.sold FROM s
              WHERE (t.room_type_id, t.night) = (s.room_type_id, s.night) AND t.night < '{first}'"
         );
         self.client.execute(&shift, &[&ids]).await?;
@@ -88,15 +101,15 @@ fn sold(prefix: &str, items: &str) -> String {
     )
 }
 
-/// Gives an empty row to each of the nights `from..to` in `sold` that has none. The engine has no
-/// cell for a retired night without rooms. The rooms of one that it has forgotten are unknown.
-fn add_missing(prefix: &str, sold: &str, from: Night, to: Night) -> String {
-    let is_among = format!("night >= '{from}' AND night >= {FIRST_REPORTED} AND night < '{to}'");
+/// Gives a row to each of these nights that is sold in `s` and has none, because the engine has no
+/// cell for a retired night without rooms. The rest of the statement does not see the new rows.
+fn add_missing(prefix: &str, remembered: Range<Night>) -> String {
+    let is_among = format!("night >= '{}' AND night < '{}'", remembered.start, remembered.end);
     format!(
         "INSERT INTO {prefix}inventory
              (room_type_id, night, hotel_id, allotment, overbook, blocked, held, sold, closed, out_of_order)
-         SELECT room_type_id, night, hotel_id, 0, 0, 0, 0, 0, false, 0
-         FROM ({sold}) s JOIN {prefix}room_types ON id = room_type_id
+         SELECT room_type_id, night, hotel_id, 0, 0, 0, 0, s.sold, false, 0
+         FROM s JOIN {prefix}room_types ON id = room_type_id
          WHERE {is_among} AND NOT EXISTS (SELECT FROM {prefix}inventory
              WHERE (room_type_id, night) = (s.room_type_id, s.night) AND {is_among})"
     )

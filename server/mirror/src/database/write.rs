@@ -5,7 +5,7 @@
 
 use bytes::Bytes;
 use futures_util::SinkExt;
-use holdfast_engine::Night;
+use holdfast_engine::{Night, Reader};
 
 use super::Database;
 use crate::Error;
@@ -18,7 +18,8 @@ impl Database {
     /// Creates a temporary table with this prefix for each table of the state.
     pub async fn create_temporary(&self, prefix: &str) -> Result<(), Error> {
         let create: String = self.state().iter().map(|table| table.temporary(prefix)).collect();
-        self.run(&create).await
+        // Past nights look their room type up.
+        self.run(&format!("{create} CREATE INDEX ON {prefix}room_types (id)")).await
     }
 
     /// Within a transaction, this also keeps the types from changing until it ends.
@@ -58,14 +59,14 @@ impl Database {
     }
 
     /// Writes a batch's rows within the current transaction.
-    pub async fn merge(&self, rows: Rows, first_night: Night) -> Result<(), Error> {
+    pub async fn merge(&self, rows: Rows, first_night: Night, state: &Reader) -> Result<(), Error> {
         // Staged rows have no statistics, and a batch must never scan a whole table.
         self.run(
             "SET LOCAL enable_hashjoin = off; SET LOCAL enable_mergejoin = off; \
                   SET LOCAL enable_seqscan = off",
         )
         .await?;
-        self.shift_past('-', &rows.old_bookings, first_night).await?;
+        self.shift_past('-', &rows.old_bookings, first_night, state).await?;
         for ((action, _), (table, bytes)) in rows.parts {
             self.check_types(&table).await?;
             if action == Action::Insert {
@@ -75,7 +76,7 @@ impl Database {
                 self.run(&table.merge(action)).await?;
             }
         }
-        self.shift_past('+', &rows.old_bookings, first_night).await?;
+        self.shift_past('+', &rows.old_bookings, first_night, state).await?;
         self.run("RESET enable_hashjoin; RESET enable_mergejoin; RESET enable_seqscan").await
     }
 

@@ -14,10 +14,12 @@ use crate::table::{Action, Table, table};
 
 /// `Database::publish_nights` sets these variables.
 const KEPT: &str = "t.night >= (SELECT current_setting('holdfast.first_night')::date)";
-/// A retired night whose last booking has gone may keep an empty row.
+/// A retired night whose last booking has gone may keep an empty row. The past of a room type that
+/// the engine never had is history.
 const REMEMBERED: &str = "t.night >= (SELECT current_setting('holdfast.first_reported')::date)
-    AND (t.night >= (SELECT current_setting('holdfast.first_night')::date) OR t.closed
-        OR (t.allotment, t.overbook, t.blocked, t.held, t.sold, t.out_of_order) <> (0, 0, 0, 0, 0, 0))";
+    AND (t.night >= (SELECT current_setting('holdfast.first_night')::date)
+        OR (t.closed OR (t.allotment, t.overbook, t.blocked, t.held, t.sold, t.out_of_order) <> (0, 0, 0, 0, 0, 0))
+            AND EXISTS (SELECT FROM stage_room_types r WHERE r.id = t.room_type_id))";
 
 table! {
     INVENTORY { name: "inventory", key: 2, unit: 2, current: REMEMBERED, fillfactor: 45, is_sorted: true }
@@ -82,6 +84,9 @@ impl Rows {
     }
 
     fn empty_night(&mut self, table: &'static Table, id: &str, night: Night) {
+        if self.is_snapshot {
+            return;
+        }
         let out = self.begin(table, Action::Delete);
         Fits::<Text>::put(id, out);
         night.put(out);

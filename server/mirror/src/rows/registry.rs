@@ -43,6 +43,7 @@ impl Rows {
     pub fn user(&mut self, state: &Reader, id: UserId) -> Result<(), Error> {
         match read::<User>(state, id)? {
             Some(user) => self.account(Action::Upsert, &user),
+            None if self.is_snapshot => {}
             None => id.put(self.begin(&USERS, Action::Delete)),
         }
         Ok(())

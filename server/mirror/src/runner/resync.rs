@@ -72,7 +72,7 @@ impl Runner<'_> {
             self.replace(index, reason).await?
         };
         self.database.drop_lost_revisions().await?;
-        self.database.close_nights("", Night::default(), first_night).await?;
+        self.database.close_nights("", Night::default()..first_night, node.reader()).await?;
         let end = Position::after_entry(index);
         let feed = node.change_feed().status();
         // A feed that turns over quickly would drop its oldest changes again before they are written.
@@ -125,7 +125,10 @@ impl Runner<'_> {
         if reason != Reason::Diverged {
             database.end_forgotten_holds().await?;
         }
-        for table in database.state() {
+        let mut tables = database.state();
+        // The nights first, because they need the staged room types.
+        tables.sort_by_key(|table| !table.is_sorted);
+        for table in tables {
             database.check_types(&table).await?;
             if !table.is_sorted {
                 database.run(&table.compare("true")).await?;

@@ -83,6 +83,12 @@ impl Change {
             || self.clear.0 != 0
     }
 
+    /// Whether it sets or removes the price of a night.
+    #[must_use]
+    pub const fn touches_price(&self) -> bool {
+        self.price.is_some() || self.clear.contains(Rules::PRICE)
+    }
+
     /// The prices that it writes: of a night, and by number of adults.
     pub fn prices(&self) -> impl Iterator<Item = Amount> {
         let by_adults = self.occupancy.iter().flat_map(|prices| prices.pairs().map(|pair| pair.1));
@@ -109,7 +115,8 @@ pub struct Available {
     pub as_of: u64,
 }
 
-/// A set of the rules for which a plan may have a default.
+/// A set of the values that a night can be without: its price, and the rules for which a plan may
+/// have a default.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Encode, Decode)]
 pub struct Rules(pub u8);
 
@@ -121,6 +128,8 @@ impl Rules {
     pub const MIN_ADVANCE: Self = Self(1 << 4);
     pub const MAX_ADVANCE: Self = Self(1 << 5);
     pub const CUT_OFF: Self = Self(1 << 6);
+    /// A night without a price is not sold. Needs [`crate::Feature::CalendarHistory`].
+    pub const PRICE: Self = Self(1 << 7);
     const OVERLAID: u8 = Self::MIN_ADVANCE.0 | Self::MAX_ADVANCE.0 | Self::CUT_OFF.0;
 
     #[must_use]

@@ -56,6 +56,22 @@ pub enum Event {
     NightsRetired {
         first: Night,
     },
+    /// The last values of retired nights. This and the next two need
+    /// [`crate::Feature::CalendarHistory`].
+    NightsEnded {
+        room_type: RoomTypeIx,
+        rate_plan: Option<RatePlanIx>,
+        runs: Vec<Run>,
+    },
+    /// A block took or returned rooms.
+    RoomsBlocked {
+        room_type: RoomTypeIx,
+        runs: Vec<Run>,
+    },
+    /// Earlier events lack some of the values that calendars have lost.
+    HistoryBegun {
+        first: Night,
+    },
     /// The hold expired while its payment was in flight. What the provider reserved for the intent
     /// must be released.
     PaymentLapsed {

@@ -5,5 +5,5 @@ mod out_of_order;
 mod rows;
 
 pub use cell::Cell;
-pub use out_of_order::{Given, OutOfOrder};
+pub use out_of_order::{Excess, Given, OutOfOrder};
 pub use rows::{Page, Row, Rows, Span, StoredPage, Word};

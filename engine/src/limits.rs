@@ -274,7 +274,7 @@ pub const REGISTRY_TOTAL_MAX: usize = 512_000_000;
 // No command reads what follows: any build may change it.
 
 /// Runs of equal nights whose old and new values the event of one ARI line lists, for each
-/// calendar. All nodes must use the same value.
+/// calendar, before rules 3. All nodes must use the same value.
 pub const ARI_RUNS_MAX: usize = 32;
 /// Horizon of a deployment whose operator configures none, in nights.
 pub const HORIZON_NIGHTS_DEFAULT: u16 = 730;

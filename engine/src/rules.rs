@@ -68,6 +68,8 @@ pub enum Feature {
     PaymentClaims,
     /// The people of an external issuer have accounts, and admins are mailed what waits for them.
     IssuerAccounts,
+    /// Events have every value that a calendar loses, and a line can remove a price.
+    CalendarHistory,
 }
 
 impl Feature {
@@ -101,7 +103,8 @@ impl Feature {
             | Self::NetworkQuota
             | Self::AccountSecurity
             | Self::PaymentClaims
-            | Self::IssuerAccounts => Rules(3),
+            | Self::IssuerAccounts
+            | Self::CalendarHistory => Rules(3),
         }
     }
 }

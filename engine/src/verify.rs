@@ -255,7 +255,12 @@ impl Touched {
             Event::RatePlanChanged(plan) => {
                 self.plans.insert(plan.ix);
             }
-            Event::PartnerAdded(_) | Event::NightsRetired { .. } | Event::TaxesChanged { .. } => {}
+            Event::PartnerAdded(_)
+            | Event::NightsRetired { .. }
+            | Event::NightsEnded { .. }
+            | Event::RoomsBlocked { .. }
+            | Event::HistoryBegun { .. }
+            | Event::TaxesChanged { .. } => {}
             Event::PromoChanged(promo) => {
                 self.promos.changed.insert(promo.id);
             }

@@ -50,6 +50,7 @@ fn predicted(dry: &DryRun) -> Vec<(u128, Night, [String; 2])> {
             let sides = match run.replaced {
                 Replaced::Cell(cells) => cells.map(|it| format!("{:?}", it.with_held(0))),
                 Replaced::OutOfOrder(rooms) => rooms.map(|it| format!("{it} out of order")),
+                Replaced::Excess(rooms) => rooms.map(|it| format!("{it:?}")),
                 Replaced::Rate(words) => words.map(|it| format!("{it:?}")),
                 Replaced::Rules(rules) => rules.map(|it| format!("{it:?}")),
                 Replaced::Unlisted => unreachable!("a dry run lists every night"),

@@ -31,7 +31,8 @@ use holdfast_snapshot::feed::{Applied, By, Change, Kind, PublicIds, Role, What, 
 use crate::world;
 use crate::world::traffic::{Dice, Step, Traffic};
 
-const GOLDEN: &str = include_str!("fixtures/changes.hex");
+const GOLDEN: &str =
+    concat!(include_str!("fixtures/changes.hex"), include_str!("fixtures/history.hex"));
 
 const ROOM: RoomTypeId = RoomTypeId(4);
 const PLAN: RatePlanId = RatePlanId(5);
@@ -320,6 +321,15 @@ fn sample(kind: Kind) -> What {
         Kind::ModerationChanged => What::ModerationChanged(noted()),
         Kind::HotelTransferred => What::HotelTransferred(noted()),
         Kind::MirrorResynchronised => What::MirrorResynchronised(noted()),
+        Kind::NightsEnded | Kind::RoomsBlocked => {
+            let What::InventoryChanged(written) = sample(Kind::InventoryChanged) else { panic!() };
+            if kind == Kind::NightsEnded {
+                What::NightsEnded(written)
+            } else {
+                What::RoomsBlocked(written)
+            }
+        }
+        Kind::HistoryBegun => What::HistoryBegun(Retired { first: NIGHT }),
         Kind::FxChanged => What::FxChanged(noted()),
         Kind::PaymentChanged => What::PaymentChanged(paid()),
         Kind::PaymentNoted => What::PaymentNoted(noted()),

@@ -62,7 +62,7 @@ fn mark(
 ) -> Vec<Run> {
     let mut replaced = Vec::new();
     let Some(row) = writer.shared.cells.row(room_type.0) else { return replaced };
-    let mut runs = Runs::<Cell>::new(&mut replaced);
+    let mut runs = Runs::<Cell>::new(writer.shared.rules(), &mut replaced);
     let flag = |closed| Cell(0).with_hotel_closed(closed);
     for night in nights {
         let Some(slot) = row.slot(night) else { continue };

@@ -169,7 +169,7 @@ impl Change {
         ];
         let clears = |rule: Rules| self.clear.contains(rule);
         let of_word = [
-            (1 << 0, self.price.is_some()),
+            (1 << 0, self.touches_price()),
             (1 << 1, self.min_stay_arrival.is_some() || clears(Rules::MIN_STAY_ARRIVAL)),
             (1 << 2, self.max_stay_arrival.is_some() || clears(Rules::MAX_STAY_ARRIVAL)),
             (1 << 3, self.min_stay_through.is_some() || clears(Rules::MIN_STAY_THROUGH)),

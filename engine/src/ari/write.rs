@@ -102,7 +102,7 @@ pub(crate) fn check(
     if let Some(rate_plan) = rate_plan {
         changes.words = check_words(shared, line, rate_plan)?;
         if line.change.needs_overlay() {
-            let runs = Runs::new(&mut changes.overlay_runs);
+            let runs = Runs::new(shared.rules(), &mut changes.overlay_runs);
             (changes.overlay, changes.overlay_more) = check_overlay(shared, line, rate_plan, runs)?;
         }
     }
@@ -119,7 +119,7 @@ impl Reader {
             (Target::Hotel(hotel), _) => {
                 self.hotel(hotel).map_or(1, |hotel| hotel.room_types.len())
             }
-            (_, Some(plan)) if line.change.price.is_some() => self
+            (_, Some(plan)) if line.change.touches_price() => self
                 .rate_plan(plan)
                 .map_or(1, |plan| 1 + derived::count_beneath(&self.shared, &plan)),
             _ => 1,
@@ -153,7 +153,7 @@ impl Changes {
         }
         if let Some(row) = shared.rates.row(rate_plan.0) {
             shared.rates.keep(rate_plan.0, line.from, line.span());
-            self.store_words(row, line, Runs::new(&mut runs));
+            self.store_words(row, line, Runs::new(shared.rules(), &mut runs));
             shared.forget_rates(rate_plan, line.from, line.span());
         }
         // Last, so that a quote made in between has the old version and is made again.
@@ -193,6 +193,9 @@ fn word_patch(change: &Change) -> Patch {
     let max_through = limit(change.max_stay_through, Rules::MAX_STAY_THROUGH);
     Patch::of(|word| {
         let mut word = RateWord(word);
+        if change.clear.contains(Rules::PRICE) {
+            word = word.without_price();
+        }
         word = change.price.map_or(word, |price| word.with_price(price));
         word = min_arrival.map_or(word, |limit| word.with_min_stay_arrival(limit));
         word = max_arrival.map_or(word, |limit| word.with_max_stay_arrival(limit));

@@ -20,6 +20,7 @@ use crate::limits::{
 use crate::outcome::Outcome;
 use crate::rates::derived;
 use crate::refusal::Code;
+use crate::rules::Feature;
 use crate::state::Writer;
 use crate::state::owners::Stock;
 use crate::sync::lock;
@@ -121,7 +122,8 @@ impl Change {
         }
         let both = limits.iter().any(|limit| limit.0.is_some() && self.clear.contains(limit.1))
             || advance.iter().any(|rule| rule.0.is_some() && self.clear.contains(rule.1))
-            || (self.cut_off.is_some() && self.clear.contains(Rules::CUT_OFF));
+            || (self.cut_off.is_some() && self.clear.contains(Rules::CUT_OFF))
+            || (self.price.is_some() && self.clear.contains(Rules::PRICE));
         if both { Err(LineRefusal::Contradiction) } else { Ok(()) }
     }
 
@@ -157,7 +159,10 @@ impl Allot {
     /// Refusals of the whole command, in order: malformed, not found (another partner's), capacity,
     /// the partner's share of it.
     pub(crate) fn apply(&self, writer: &mut Writer) -> Outcome {
-        if !self.fits() {
+        let removes_price = |line: &Line| line.change.clear.contains(Rules::PRICE);
+        let is_early =
+            !writer.shared.has(Feature::CalendarHistory) && self.lines.iter().any(removes_price);
+        if !self.fits() || is_early {
             return Code::Malformed.into();
         }
         if !self.principal.acts_for(self.partner) {
@@ -236,7 +241,7 @@ impl Allot {
         let Named { hotel, today, rate_plan, .. } =
             last.insert(same.map_or_else(|| self.find(writer, ids), Ok)?);
         let derived = rate_plan.as_ref().is_some_and(|plan| plan.draft.derived_from.is_some());
-        if derived && line.change.writes_prices() {
+        if derived && (line.change.writes_prices() || line.change.touches_price()) {
             return Err(LineRefusal::DerivedPrice);
         }
         if rate_plan.as_ref().is_some_and(|plan| !line.change.prices_fit(plan)) {
@@ -311,7 +316,7 @@ impl Allot {
                     days,
                     runs,
                 });
-                if let Some(plan) = plan.filter(|_| line.change.price.is_some()) {
+                if let Some(plan) = plan.filter(|_| line.change.touches_price()) {
                     derived::rewrite_beneath(writer, partner, plan, (from, to));
                 }
                 LineOutcome::Applied

@@ -6,6 +6,7 @@
 use crate::codec::{Decode, Encode};
 use crate::outcome::Outcome;
 use crate::refusal::Code;
+use crate::rules::Feature;
 use crate::state::Writer;
 use crate::version::{Lacking, Versioned};
 
@@ -34,7 +35,11 @@ impl SetVersion {
             return Code::Invariant.into();
         }
         // From here the command must succeed.
+        let had_history = writer.shared.has(Feature::CalendarHistory);
         writer.shared.versions.set(of, version);
+        if !had_history {
+            writer.announce_history();
+        }
         if of == Versioned::Zones {
             writer.rebind_zones();
         }

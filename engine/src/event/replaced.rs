@@ -1,12 +1,14 @@
 //! The values that an ARI write has replaced, as runs of nights that changed in the same way.
 //!
 //! The loop that stores the nights notes them, so no night is read again. They are no part of the
-//! state. **Invariant**: a write lists at most [`ARI_RUNS_MAX`] runs for each calendar.
+//! state. **Invariant**: a write lists all its runs, or before [`Feature::CalendarHistory`] at most
+//! [`ARI_RUNS_MAX`] for each calendar.
 
 use crate::civil::Night;
-use crate::inventory::Cell;
+use crate::inventory::{Cell, Excess};
 use crate::limits::ARI_RUNS_MAX;
 use crate::rates::{DatedRules, RateWord};
+use crate::rules::{Feature, Rules};
 
 /// The written nights from `from` to `to`, both included.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -22,6 +24,7 @@ pub enum Replaced {
     Cell([Cell; 2]),
     /// Rooms out of order.
     OutOfOrder([u32; 2]),
+    Excess([Excess; 2]),
     Rate([RateWord; 2]),
     Rules(Box<[DatedRules; 2]>),
     /// Further runs, beyond the bound.
@@ -37,6 +40,12 @@ impl From<[Cell; 2]> for Replaced {
 impl From<[u32; 2]> for Replaced {
     fn from(rooms: [u32; 2]) -> Self {
         Self::OutOfOrder(rooms)
+    }
+}
+
+impl From<[Excess; 2]> for Replaced {
+    fn from(rooms: [Excess; 2]) -> Self {
+        Self::Excess(rooms)
     }
 }
 
@@ -68,8 +77,10 @@ where
     Replaced: From<[T; 2]>,
 {
     /// Appends to `runs`.
-    pub fn new(runs: &'a mut Vec<Run>) -> Self {
-        let (full, nothing) = (runs.len() + ARI_RUNS_MAX, T::default());
+    pub fn new(rules: Rules, runs: &'a mut Vec<Run>) -> Self {
+        let is_whole = rules.has(Feature::CalendarHistory);
+        let full = if is_whole { usize::MAX } else { runs.len() + ARI_RUNS_MAX };
+        let nothing = T::default();
         Self { runs, full, from: Night(0), to: Night(0), before: nothing, after: nothing }
     }
 
@@ -111,7 +122,7 @@ mod tests {
     /// The runs of a write of 0 over these values.
     fn runs(before: impl IntoIterator<Item = u64>) -> Vec<(u16, u16, Replaced)> {
         let mut all = Vec::new();
-        let mut runs = Runs::<RateWord>::new(&mut all);
+        let mut runs = Runs::<RateWord>::new(Rules::BASE, &mut all);
         for (before, night) in before.into_iter().zip(1..) {
             runs.note(Night(night), RateWord(before), RateWord(0));
         }

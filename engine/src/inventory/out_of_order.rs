@@ -18,6 +18,10 @@ pub struct Given {
     pub out_of_order: u32,
 }
 
+/// By how many the rooms out of order exceed all rooms.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
+pub struct Excess(pub u32);
+
 impl Given {
     /// The rooms that can be let.
     #[must_use]
@@ -29,6 +33,11 @@ impl Given {
     #[must_use]
     pub const fn withdrawn(self) -> u32 {
         self.rooms - self.in_order()
+    }
+
+    #[must_use]
+    pub const fn excess(self) -> Excess {
+        Excess(self.out_of_order - self.withdrawn())
     }
 }
 

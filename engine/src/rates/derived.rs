@@ -143,7 +143,7 @@ fn rewrite(
     let rows = (shared.rates.row(derivation.parent.0), shared.rates.row(plan.ix.0));
     let (Some(parent), Some(row)) = rows else { return false };
     let mut runs = Vec::new();
-    let mut prices = Runs::<RateWord>::new(&mut runs);
+    let mut prices = Runs::<RateWord>::new(shared.rules(), &mut runs);
     let price_of = |word: RateWord| RateWord(word.0 ^ word.without_price().0);
     shared.rates.keep(plan.ix.0, from, to.0.saturating_sub(from.0).saturating_add(1));
     for night in from.until(to.plus(1)) {

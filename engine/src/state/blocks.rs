@@ -79,6 +79,8 @@ impl Writer {
     fn store_cell(&self, room_type: RoomTypeIx, night: Night, cell: Cell) {
         if let Some(slot) = self.shared.cells.row(room_type.0).and_then(|row| row.slot(night)) {
             self.shared.cells.keep(room_type.0, night, 1);
+            // Relaxed: only the writer stores.
+            self.note_blocked(room_type, night, [Cell(slot.load(Ordering::Relaxed)), cell]);
             // Release: pairs with the readers' Acquire.
             slot.store(cell.0, Ordering::Release);
             self.shared.forget_rooms(room_type, night, 1);

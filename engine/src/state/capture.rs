@@ -105,6 +105,7 @@ impl Writer {
             names_of: _,
             check_outs: _,
             unpriced: _,
+            blocked: _,
             archived,
             hotel_holds: _,
             closures,

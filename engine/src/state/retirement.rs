@@ -6,7 +6,7 @@
 use super::Writer;
 use crate::civil::Night;
 use crate::event::Event;
-use crate::ids::RoomTypeIx;
+use crate::ids::{RatePlanIx, RoomTypeIx};
 use crate::inventory::{Rows, Word};
 use crate::limits::{RETIRE_WORDS_MAX, SPARE_NIGHTS};
 
@@ -58,6 +58,7 @@ impl Writer {
         }
         if self.retiring.is_some() {
             let first = first.max(kept);
+            self.announce_blocked();
             self.retire(first, RETIRE_WORDS_MAX);
             let ring = settings.horizon_nights.saturating_add(SPARE_NIGHTS);
             let clean = self.retired_before(first).plus(ring);
@@ -96,9 +97,11 @@ impl Writer {
         let nights = pass.to.0.saturating_sub(pass.from.0);
         // A new room type moves the plans' rows up, so a pass may visit a row twice but misses none.
         let entries = if let Some(plan) = pass.row.checked_sub(self.shared.room_types.len()) {
+            self.announce_last_rates(RatePlanIx(plan), pass.from..pass.to);
             zero(&self.shared.rates, plan, pass.from, nights);
             self.retire_overlay(plan, pass.to)
         } else {
+            self.announce_last_rooms(RoomTypeIx(pass.row), pass.from..pass.to);
             self.shared.remember(RoomTypeIx(pass.row), pass.from, nights);
             zero(&self.shared.cells, pass.row, pass.from, nights);
             // Without rooms, the rates do not matter.

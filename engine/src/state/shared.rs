@@ -56,6 +56,7 @@ pub struct Shared {
     settings: OnceLock<Genesis>,
     pub(crate) versions: Versions,
     applied_index: AtomicU64,
+    begun_index: AtomicU64,
     log_time_ms: AtomicU64,
     next_expiry_ms: AtomicU64,
     next_block_release_ms: AtomicU64,
@@ -122,6 +123,7 @@ impl Shared {
             settings: OnceLock::new(),
             versions: Versions::new(able),
             applied_index: AtomicU64::new(0),
+            begun_index: AtomicU64::new(0),
             log_time_ms: AtomicU64::new(0),
             next_expiry_ms: AtomicU64::new(u64::MAX),
             next_block_release_ms: AtomicU64::new(u64::MAX),
@@ -208,6 +210,18 @@ impl Shared {
     pub fn applied_index(&self) -> u64 {
         // Acquire: pairs with the Release in `publish`: the state is at least as new as the index.
         self.applied_index.load(Ordering::Acquire)
+    }
+
+    /// What was read before this call has no change of a later entry.
+    #[must_use]
+    pub fn begun_index(&self) -> u64 {
+        // Relaxed: the Acquire that saw a change of an entry has ordered this load after its beginning.
+        self.begun_index.load(Ordering::Relaxed).max(self.applied_index())
+    }
+
+    pub(super) fn begin_entry(&self, index: u64) {
+        // Relaxed: the Release of each change publishes it.
+        self.begun_index.store(index, Ordering::Relaxed);
     }
 
     /// Log time as of the last entry, in milliseconds; 0 before any.
@@ -371,6 +385,7 @@ impl Shared {
             settings: _,
             versions: _,
             applied_index: _,
+            begun_index: _,
             log_time_ms: _,
             window: _,
             taxes: _,

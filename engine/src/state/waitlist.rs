@@ -144,6 +144,9 @@ fn hotel_of(writer: &Writer, event: &Event) -> Option<HotelIx> {
         }
         Event::PartnerAdded(_)
         | Event::NightsRetired { .. }
+        | Event::NightsEnded { .. }
+        | Event::RoomsBlocked { .. }
+        | Event::HistoryBegun { .. }
         | Event::TaxesChanged { .. }
         | Event::PaymentLapsed { .. }
         | Event::Paid { .. }

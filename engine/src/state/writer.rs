@@ -34,7 +34,7 @@ use crate::catalogue::{Hotel, Offering, RoomType};
 use crate::civil::{LogTimeMs, Night};
 use crate::cold::{Met, Name};
 use crate::command::{Batch, Command, Due, Principal, Steps, Stop, Verb};
-use crate::event::{Before, Event, Position};
+use crate::event::{Before, Event, Position, Run};
 use crate::hold::Record;
 use crate::ids::{HoldId, HotelIx, PartnerId, RatePlanIx, RoomTypeIx};
 use crate::limits::{ENDED_HOLD_MS_KEPT, FORGET_MAX, LOG_TIME_MS_MAX};
@@ -99,6 +99,8 @@ pub struct Writer {
     /// Rate plans that had no price on any night when last checked, and have got none since. A
     /// cache: plans that are not in it are checked again.
     pub(crate) unpriced: Mutex<HashSet<RatePlanIx>>,
+    /// Changes of blocked rooms that have no event yet. Empty between entries.
+    pub(super) blocked: Mutex<Vec<(RoomTypeIx, Run)>>,
 }
 
 impl Writer {
@@ -142,6 +144,7 @@ impl Writer {
             zones: Mutex::default(),
             bases: Bases::default(),
             unpriced: Mutex::default(),
+            blocked: Mutex::default(),
         }
     }
 
@@ -157,6 +160,7 @@ impl Writer {
     ) {
         self.now_ms = self.now_ms.max(batch.at_ms.min(LogTimeMs(LOG_TIME_MS_MAX)));
         self.index = index;
+        self.shared.begin_entry(index);
         std::mem::swap(&mut self.events, events);
         let first = self.events.len();
         self.release_due_blocks();
@@ -175,6 +179,7 @@ impl Writer {
                 return;
             }
         }
+        self.announce_blocked();
         self.cool(batch.commands.len());
         std::mem::swap(&mut self.events, events);
         self.publish(index);

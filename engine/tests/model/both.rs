@@ -29,6 +29,7 @@ impl Both {
     pub fn new(cell_share: bool, switch: RulesSwitch) -> Result<Self, String> {
         let mut traffic = ServerTraffic::new(switch);
         traffic.base.cell_share = cell_share;
+        traffic.base.removes_prices = true;
         let waiting = traffic.founding();
         let world = World::unborn_within(Model::bounds());
         let model = Model::default();

@@ -114,6 +114,8 @@ pub struct Traffic {
     pub cell_share: bool,
     /// Whether an agent makes some of the holds that guests would make.
     pub has_agent: bool,
+    /// Whether some lines remove prices, which released builds cannot.
+    pub removes_prices: bool,
 }
 
 impl Traffic {
@@ -615,7 +617,7 @@ impl Traffic {
             } else {
                 *seq += 1;
             }
-            let line = match lines.last() {
+            let mut line = match lines.last() {
                 // The same nights again, or more, with the same or another change.
                 Some(&last) if dice.one_in(2) => {
                     let change = if dice.one_in(3) {
@@ -627,6 +629,9 @@ impl Traffic {
                 }
                 _ => some_line(dice, reader, partner, now, *seq),
             };
+            if self.removes_prices && dice.one_in(30) {
+                line.change.clear = line.change.clear.with(Rules::PRICE);
+            }
             lines.push(line);
         }
         let principal = dice.of(&[ADMIN, ADMIN, Principal::Partner(partner.0), OWNER]);

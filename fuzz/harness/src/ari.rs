@@ -196,7 +196,14 @@ pub fn check_round_trip(lines: &[Line]) {
 fn export(world: &World, format: ExportFormat) -> Vec<Line> {
     let reader = world.reader.clone();
     let hotels = Vec::from_iter(reader.hotel(HotelIx(0)));
-    let all = Selection { reader, hotels, room_type: None, from: night(0), to: night(HORIZON - 1) };
+    let all = Selection {
+        past: None,
+        reader,
+        hotels,
+        room_type: None,
+        from: night(0),
+        to: night(HORIZON - 1),
+    };
     let mut export = Export::new(format, false, 0);
     let mut text = export.head();
     all.calendars().for_each(|calendar| export.write(&calendar, &mut text));

@@ -15,6 +15,7 @@ use holdfast_api_types::batch::parse_batch;
 use holdfast_api_types::block::{BlockBody, BlockPatch};
 use holdfast_api_types::booking::BookingBody;
 use holdfast_api_types::calendar::edit::{CalendarEditBody, CalendarUndoBody};
+use holdfast_api_types::calendar::restore::{CalendarRestoreBody, RestoreParams};
 use holdfast_api_types::cause::NoShowBody;
 use holdfast_api_types::change::ChangeBody;
 use holdfast_api_types::check::Check;
@@ -122,6 +123,10 @@ fn read(name: &[u8], body: &[u8]) -> Result<bool, Problem> {
         b"BookingBody" => _ = parse::<BookingBody>(body)?.check()?,
         b"BookingBatchBody" => batch::<BookingBody>(body, |item| item.check().map(drop))?,
         b"CalendarEditBody" => _ = parse::<CalendarEditBody>(body)?.check()?,
+        b"CalendarRestoreBody" => {
+            parse::<CalendarRestoreBody>(body)?.check(RestoreParams { dry_run: false })?;
+        }
+        b"RestoreParams" => _ = parse::<RestoreParams>(body)?,
         b"CalendarUndoBody" => _ = parse::<CalendarUndoBody>(body)?,
         b"ChangeBody" => _ = parse::<ChangeBody>(body)?.check()?,
         b"ExtendBody" => _ = parse::<ExtendBody>(body)?.check()?,

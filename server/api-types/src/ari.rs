@@ -5,6 +5,7 @@ mod prices;
 mod read_back;
 mod refusal;
 mod result;
+mod warning;
 mod word;
 
 use holdfast_engine::ari::{Available, Change, LineRefusal, OnConflict as EngineOnConflict, Rules};
@@ -23,6 +24,7 @@ pub use prices::{PriceRange, PriceUnit};
 pub use read_back::{DigestParams, DigestParts, DigestView, ExportFormat, ExportParams, Selected};
 pub use refusal::Refusal;
 pub use result::{Counts, LineResult, LineStatus, ReplyLine, SourceView, Summary};
+pub use warning::PriceChange;
 pub use word::Word;
 
 /// One line: values for the nights `from..=to` of a room type, and of one of its rate plans. Fields
@@ -218,7 +220,7 @@ pub enum DateOrder {
 }
 
 /// A day of the week.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, Serialize, Deserialize, ToSchema)]
 #[serde(rename_all = "lowercase")]
 pub enum Day {
     Mon,

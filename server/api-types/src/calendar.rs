@@ -1,6 +1,8 @@
 //! A hotel's calendar as guests read it, with one object per day. Partners [`edit`] its [`rows`].
 
 pub mod edit;
+pub mod past;
+pub mod restore;
 pub mod rows;
 
 use holdfast_engine::Night;

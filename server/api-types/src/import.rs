@@ -12,13 +12,16 @@ use serde_json::Value;
 use utoipa::ToSchema;
 
 pub use self::file_type::FileType;
-use crate::ari::Counts;
+use crate::ari::{Counts, Refusal};
 use crate::check::Check;
 use crate::language::Language;
 use crate::limits::IMPORT_BYTES_MAX;
 use crate::problem::{Problem, translate};
 
-pub use understood::{ColumnMeaning, SheetView, SkippedRow, Understood, UnderstoodColumn};
+pub use understood::{
+    ColumnMeaning, PreviewCell, PreviewRow, Question, SheetView, SkippedRow, Understood,
+    UnderstoodColumn,
+};
 
 /// A file that was uploaded before.
 #[derive(Debug, Deserialize, ToSchema)]
@@ -136,6 +139,9 @@ pub struct ImportView {
     pub counts: Counts,
     /// The first hundred rejected lines.
     pub errors: Vec<LineError>,
+    /// The first rows that look like mistakes, or that say something which was not used.
+    #[schema(max_items = 40)]
+    pub warnings: Vec<LineError>,
     /// Why it failed.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub failure: Option<Failure>,
@@ -154,6 +160,10 @@ impl ImportView {
     #[must_use]
     pub fn in_language(mut self, language: Language) -> Self {
         self.errors = self.errors.into_iter().map(|error| error.in_language(language)).collect();
+        self.warnings = self.warnings.into_iter().map(|it| it.in_language(language)).collect();
+        for question in self.understood.iter_mut().flat_map(|it| &mut it.questions) {
+            question.cause = question.cause.take().map(|it| it.in_language(language));
+        }
         if let Some(Failure { code, detail }) = &mut self.failure {
             translate::stored_detail(language, code, "", detail);
         }
@@ -183,8 +193,8 @@ pub struct ReportView {
     pub expires_at: String,
 }
 
-/// A rejected line.
-#[derive(Debug, Clone, Serialize, Deserialize, ToSchema)]
+/// A line that was rejected, or that has a warning.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[schema(as = ImportError)]
 pub struct LineError {
     /// From 1: the row in a spreadsheet, the line in an editor, or the item of a JSON array.
@@ -198,6 +208,10 @@ pub struct LineError {
 }
 
 impl LineError {
+    pub fn of(line: u64, Refusal { code, pointer, detail, column, .. }: Refusal) -> Self {
+        Self { line, column, code, pointer, detail }
+    }
+
     #[must_use]
     pub fn in_language(mut self, language: Language) -> Self {
         translate::stored_detail(language, &self.code, &self.pointer, &mut self.detail);

@@ -23,6 +23,9 @@ pub struct Range {
     /// Inclusive.
     #[param(example = "2027-04-30", format = Date)]
     pub(crate) to: String,
+    /// The counts as they were at this moment of the last 35 days, also of nights that are over.
+    #[param(format = DateTime)]
+    pub as_of: Option<String>,
     /// Page size, 1 to 200. Default: the whole range, up to 20,000 items.
     pub(crate) limit: Option<usize>,
     /// `next_cursor` of the previous page.

@@ -9,7 +9,7 @@ pub struct DeadLetterView {
     /// The part of its `Message-ID` before the `@`, unless the server replaces that header.
     pub id: String,
     /// `account`, `booking_confirmed`, `booking_changed`, `booking_cancelled`, `booking_no_show`,
-    /// `payment`, `pre_arrival`, `waitlist_offer` or `price_fall`.
+    /// `payment`, `pre_arrival`, `waitlist_offer`, `price_fall` or `suspect_price`.
     pub kind: &'static str,
     pub booking_id: Option<String>,
     /// The address to which it would go now; `null` if it is no longer needed.

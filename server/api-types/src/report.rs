@@ -42,7 +42,7 @@ pub struct DailyParams {
 
 impl From<DailyParams> for Range {
     fn from(DailyParams { from, to, limit, cursor, .. }: DailyParams) -> Self {
-        Self { from, to, limit, cursor, lang: None }
+        Self { as_of: None, from, to, limit, cursor, lang: None }
     }
 }
 

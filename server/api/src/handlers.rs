@@ -132,6 +132,8 @@ fn partners() -> OpenApiRouter<AppState> {
         .routes(routes!(inventory::read))
         .routes(routes!(calendar::edit))
         .routes(routes!(calendar::undo))
+        .routes(routes!(calendar::restore))
+        .routes(routes!(calendar::undo_import))
         .routes(routes!(imports::create))
         .routes(routes!(imports::list))
         .routes(routes!(imports::read))

@@ -4,4 +4,5 @@ mod search;
 
 pub use holdfast_marketplace_core::audit::*;
 
+pub(crate) use self::search::search_error;
 pub use self::search::{AuditSearch, DOORS};

@@ -23,6 +23,7 @@ mod runner;
 mod stored;
 mod sweep;
 mod uploads;
+mod writes;
 
 use std::path::PathBuf;
 use std::sync::{Arc, OnceLock};
@@ -36,7 +37,9 @@ pub use self::inbox::Inbox;
 pub use self::instructions::Instructions;
 pub use self::job::{Job, Reading};
 use self::queue::Transfers;
+pub(crate) use self::report::changes_of;
 pub use self::review::{Review, ReviewRequest, Verdict};
+pub(crate) use self::writes::Writes;
 use crate::{App, clock, jobs};
 
 /// The imports, as one node takes part in them.

@@ -7,6 +7,7 @@
 pub mod accounts;
 mod additions;
 pub mod audit;
+pub mod calendar_history;
 mod hotel_page;
 pub mod imports;
 mod interrupted;

@@ -31,3 +31,13 @@ pub const SLIP_STORED_BYTES_MAX: usize = 64 * 1_024;
 
 /// Files that can be sent in an hour as the slip of one code.
 pub const SLIPS_PER_HOUR_MAX: u16 = 10;
+/// Nights of room types and rate plans whose past one request reads.
+pub const HISTORY_NIGHTS_MAX: usize = 2_000_000;
+/// How far a caller's clock may be ahead when it names the present as a moment, in milliseconds.
+pub const HISTORY_CLOCK_AHEAD_MS: u64 = 60 * 1_000;
+/// How often a calendar is copied before a request gives up because the hotel keeps changing.
+pub const HISTORY_ATTEMPTS_MAX: usize = 16;
+/// Lines of one command that puts values back. With all nights, they are within the engine's limit.
+pub const RESTORE_LINES_MAX: usize = 512;
+/// Bookings that an undo or a restore lists.
+pub const RESTORE_BOOKINGS_MAX: usize = 1_000;

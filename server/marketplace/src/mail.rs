@@ -18,6 +18,7 @@ mod notices;
 mod pace;
 pub mod page;
 mod payments;
+mod prices;
 mod queue;
 mod refusal;
 mod resend;

@@ -62,7 +62,9 @@ impl Batch {
                 } else {
                     touched.add_before_snapshot(node.reader(), &change)
                 };
-                self.rows.change(&viewer, change, subject.as_deref());
+                if !change.what.kind().is_bookkeeping() {
+                    self.rows.change(&viewer, change, subject.as_deref());
+                }
                 (progress.position, progress.changed_ms) = (raw.position, Some(raw.at_ms));
                 self.changes += 1;
                 bytes += raw.bytes.len();

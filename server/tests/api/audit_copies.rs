@@ -1,10 +1,13 @@
-//! The audit trail is the same after a kill, at a node that joined by a snapshot, and after a
-//! restore.
+//! The audit trail and the calendar's history are the same after a kill, at a node that joined by a
+//! snapshot, and after a restore.
 
 use std::fs;
 use std::path::Path;
 
+use holdfast_api_types::instant;
+use holdfast_engine::civil::LogTimeMs;
 use holdfast_server::client::{Client, Limits, Request};
+use holdfast_server::clock::wall_clock_ms;
 use holdfast_testkit::hotel::Hotel;
 use holdfast_testkit::nodes::{Nodes, until};
 use holdfast_testkit::server::Server;
@@ -12,7 +15,7 @@ use http::HeaderName;
 use serde_json::{Value, json};
 
 use crate::api::audit::{admin_command, write};
-use crate::api::test_server::{Dir, hotel_body, key, problem};
+use crate::api::test_server::{Dir, hotel_body, key, problem, shown};
 
 /// A hotel, and then more than a block of the feed, so that no snapshot contains its changes.
 async fn old_hotel(partner: &Client, admin: &Client) -> Hotel {
@@ -39,6 +42,21 @@ async fn trail(admin: &Client, hotel: &Hotel) -> Value {
     answer.unwrap().ok().unwrap()
 }
 
+/// The path of the calendar as of now, and what it has now.
+async fn moment(partner: &Client, hotel: &Hotel) -> (String, String) {
+    let [from, to] = [0, 4].map(|night| hotel.night(night));
+    let path = format!("/v1/ari?hotel={}&from={from}&to={to}", hotel.id);
+    let now = wall_clock_ms();
+    let calendar = export(partner, &path).await;
+    let is_later = async || wall_clock_ms() > now;
+    until("the millisecond is over", is_later).await;
+    (format!("{path}&as_of={}", instant::utc(LogTimeMs(now))), calendar)
+}
+
+async fn export(partner: &Client, path: &str) -> String {
+    shown(&partner.settle(&Request::get(path)).await.unwrap().reply)
+}
+
 fn damage(folder: &Path) {
     for file in fs::read_dir(folder).unwrap() {
         let path = file.unwrap().path();
@@ -56,6 +74,8 @@ async fn a_node_that_joined_by_a_snapshot_fetches_the_audit_before_it_answers() 
     nodes.all_ready().await;
     let (partner, first) = (nodes.client(1, "partner"), nodes.client(1, "admin"));
     let hotel = old_hotel(&partner, &first).await;
+    let (past, calendar) = moment(&partner, &hotel).await;
+    write(&partner, &hotel, [1, 3], json!({"price": 7_000, "allotment": 2})).await;
     until("the log is purged", async || {
         nodes.call(1, &["snapshot"]).unwrap();
         nodes.call(1, &["status"]).unwrap()["first_index"].as_u64() > Some(1)
@@ -75,6 +95,7 @@ async fn a_node_that_joined_by_a_snapshot_fetches_the_audit_before_it_answers() 
     let (wanted, second) = (trail(&first, &hotel).await, nodes.client(2, "admin"));
     assert_eq!(wanted["items"].as_array().unwrap().last().unwrap()["type"], "hotel.added");
     assert_eq!(trail(&second, &hotel).await, wanted);
+    assert_eq!(export(&nodes.client(2, "partner"), &past).await, calendar);
 
     // Its only source is down: it waits, and does not answer with a part.
     nodes.up.remove(&1).unwrap().kill();
@@ -86,6 +107,7 @@ async fn a_node_that_joined_by_a_snapshot_fetches_the_audit_before_it_answers() 
     for admin in [first, second] {
         assert_eq!(trail(&admin, &hotel).await, wanted);
     }
+    assert_eq!(export(&partner, &past).await, calendar);
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -101,6 +123,7 @@ async fn a_restore_brings_back_the_audit_up_to_its_point() {
     let server = Server::start(&path("data"));
     let partner = server.client("partner", "chain", Limits::default());
     let hotel = old_hotel(&partner, &admin(&server)).await;
+    let (past, calendar) = moment(&partner, &hotel).await;
     let mut trails = Vec::new();
     call("data", &["backup", "--to", &place]);
     for price in [1_000, 2_000] {
@@ -119,6 +142,9 @@ async fn a_restore_brings_back_the_audit_up_to_its_point() {
     let restored = async |name: &str, at: &str| {
         call(name, &["restore", "--from", &place, "--keys", &keys, "--at", at]);
         let server = Server::start(&path(name));
+        let found = export(&server.client("partner", "chain", Limits::default()), &past).await;
+        let is_gone = name == "short" && found.contains("calendar.history_gone");
+        assert!(found == calendar || is_gone, "{name}: {found}");
         trail(&admin(&server), &hotel).await
     };
     let position = trails[0]["items"][0]["position"].as_str().unwrap();

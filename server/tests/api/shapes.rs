@@ -102,6 +102,7 @@ async fn endpoints(app: &TestServer) -> (Value, Vec<Endpoint>) {
                     "waitlist" => format!("wait_{digits}"),
                     "photos" => format!("pho_{digits}"),
                     "webhooks" => format!("whk_{digits}"),
+                    "imports" => format!("imp_{digits}"),
                     _ => "10".to_owned(),
                 },
             };

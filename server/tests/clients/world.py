@@ -236,6 +236,8 @@ class World:
             if "totp" in parts["body"]:
                 # A code works once.
                 parts["body"]["totp"] = totp(self.made["totp"], int(path.endswith("/disable")))
+            if path.endswith("/calendar/restore"):
+                parts["body"]["as_of"] = datetime.datetime.now(datetime.timezone.utc).isoformat()
             if "undo" in parts["body"]:
                 parts["body"]["undo"] = self.made["undo"]
             if path.startswith("/v1/promo-codes"):

@@ -105,6 +105,7 @@ async fn the_examples_work_from_creating_a_hotel_to_a_booking() {
         (&guest, "patch", "/v1/bookings/{id}/rooms/{number}", "bkg"),
         (&partner, "post", "/v1/bookings/{id}/confirmation", "bkg"),
         (&partner, "post", "/v1/hotels/{id}/calendar/edit", "htl"),
+        (&partner, "post", "/v1/hotels/{id}/calendar/restore", "htl"),
         (&partner, "post", "/v1/hotels/{id}/blocks", "htl"),
         (&partner, "patch", "/v1/blocks/{id}", "blk"),
         (&admin, "post", "/v1/admin/additions/{id}/take-down", "rt"),

@@ -241,6 +241,10 @@ impl TestNode {
         drop(dir);
     }
 
+    pub fn run_imports(&mut self) {
+        self.runner.spawn(self.state.imports.clone().runner_job());
+    }
+
     /// Moves the node's clock on.
     pub fn wait(&self, seconds: u64) {
         self.time.advance(Duration::from_secs(seconds));

@@ -149,6 +149,7 @@ impl Rig {
         loop {
             let block = feed.after_blocking(after).unwrap();
             all.extend(block.iter().map(|raw| raw.unwrap().change().unwrap()));
+            all.retain(|change| !change.what.kind().is_bookkeeping());
             after = block.next_after;
             if block.is_newest {
                 return all;

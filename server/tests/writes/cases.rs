@@ -18,10 +18,11 @@ use crate::writes::world::{
 
 /// How operations without an `Idempotency-Key` begin: a source and its `seq` replace it, their
 /// answer must not be stored, a retry changes nothing, or each item has a key.
-pub const KEYLESS_POSTS: [&str; 8] = [
+pub const KEYLESS_POSTS: [&str; 9] = [
     "POST /v1/ari",
     "POST /v1/auth/",
     "POST /v1/hotels/{id}/calendar/",
+    "POST /v1/imports/{id}/undo",
     "POST /v1/holds/batch",
     "POST /v1/bookings/batch",
     "POST /v1/bookings/lookup",
@@ -162,6 +163,7 @@ pub async fn case(world: &World<'_>, operation: &str) -> Case {
         "waitlist" => of_waitlist(world, operation, &guest).await,
         "bookings" if path.contains("/rooms/") => of_rooms(world, operation, &guest).await,
         "bookings" => of_bookings(world, operation, &guest).await,
+        "imports" if path.ends_with("/undo") => of_hotels(world, operation).await,
         "imports" | "uploads" => of_uploads(world, operation).await,
         "hotels" => of_hotels(world, operation).await,
         "room-types" | "rate-plans" => of_products(world, operation).await,
@@ -364,6 +366,9 @@ async fn of_hotels(world: &World<'_>, operation: &str) -> Case {
             let path = format!("/v1/hotels/{hotel}/calendar/undo");
             Case::new(operation, &owner, path, 200).says(json!({"undo": undo}))
         }
+        "POST /v1/hotels/{id}/calendar/restore" | "POST /v1/imports/{id}/undo" => {
+            taking_back(world, operation, &owner).await
+        }
         "POST /v1/hotels/{id}/blocks" => {
             let case =
                 Case::new(operation, &owner, format!("/v1/hotels/{}/blocks", world.hotel), 201);
@@ -371,6 +376,21 @@ async fn of_hotels(world: &World<'_>, operation: &str) -> Case {
         }
         _ => unknown(operation),
     }
+}
+
+async fn taking_back(world: &World<'_>, operation: &str, owner: &Who) -> Case {
+    let (hotel, night) = (world.whole_hotel().await, world.night(5));
+    let now = jiff::Timestamp::try_from(holdfast_server::clock::wall_clock()).unwrap();
+    let before = json!({"as_of": now});
+    let file = json!([{"hotel": hotel, "from": night, "to": night, "closed": true}]);
+    let begun = world.posts(owner, &format!("/v1/hotels/{hotel}/inventory/import"), &file).await;
+    let job = begun.header("location").unwrap();
+    let has_ended = async || world.does(owner, Request::get(job)).await.field("ended_at").is_some();
+    holdfast_testkit::nodes::until("the import has ended", has_ended).await;
+    if operation.ends_with("/undo") {
+        return Case::new(operation, owner, format!("{job}/undo"), 200).says(json!({}));
+    }
+    Case::new(operation, owner, format!("/v1/hotels/{hotel}/calendar/restore"), 200).says(before)
 }
 
 async fn of_uploads(world: &World<'_>, operation: &str) -> Case {

@@ -1,12 +1,15 @@
 //! Recognises a workbook by its content, and turns it into text.
 //!
 //! The text is UTF-8. Each visible sheet is a line of a form feed and its name, and then one CSV
-//! record for each of its rows. **Invariant:** a cell that shows something is never empty there.
+//! record for each of its rows. **Invariant:** a cell that shows something is never empty there,
+//! and one that is hidden or struck through begins with a mark.
 
 mod archive;
+mod hidden;
 mod ods;
 mod refusals;
 mod sheets;
+mod style;
 mod value;
 mod xls;
 mod xlsx;
@@ -61,7 +64,7 @@ pub fn to_text(bytes: &[u8]) -> Result<Vec<u8>, Refusal> {
 fn read(bytes: &[u8]) -> Result<Vec<u8>, Refusal> {
     let mut sheets = Sheets::default();
     match container(bytes) {
-        Some(Container::Zip) => read_archive(bytes, &mut sheets)?,
+        Some(Container::Zip) => read_archive(&archive::with_equal_times(bytes), &mut sheets)?,
         Some(Container::Compound) => xls::read(bytes, &mut sheets)?,
         Some(Container::Pdf) => return Err(unsupported("PDF")),
         Some(Container::Markup) if ods::is_flat(bytes) => ods::read_content(bytes, &mut sheets)?,

@@ -229,7 +229,7 @@ impl Change {
             self.by.key.put(out);
         }
         self.what.put(out);
-        // Some KiB at most, since commands are bounded.
+        // Less than a MiB, since commands are bounded.
         let length = u32::try_from(out.len() - begin - LENGTH_BYTES).unwrap_or(u32::MAX);
         if let Some(at) = out.get_mut(begin..begin + LENGTH_BYTES) {
             at.copy_from_slice(&length.to_le_bytes());

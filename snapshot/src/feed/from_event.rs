@@ -13,10 +13,10 @@ use holdfast_engine::booking::cause::Reason;
 use holdfast_engine::booking::ledger::Kind as StepKind;
 use holdfast_engine::civil::LogTimeMs;
 use holdfast_engine::command::Origin;
-use holdfast_engine::event::Before;
+use holdfast_engine::event::{Before, Run};
 use holdfast_engine::hold::{self, Terms};
-use holdfast_engine::ids::{HotelId, HotelIx, PartnerId};
-use holdfast_engine::{Command, Event, Principal, Verb, booking, waitlist};
+use holdfast_engine::ids::{HotelId, HotelIx, PartnerId, RatePlanIx, RoomTypeIx};
+use holdfast_engine::{Command, Event, Principal, Verb, Weekdays, booking, waitlist};
 
 use super::record::{
     Booking, BookingStatus, Changed, Decision, Held, Hold, Lapsed, Line, Opaque, Oversubscribed,
@@ -117,16 +117,18 @@ impl PublicIds {
             }
             Event::WaitlistChanged(entry) => self.waiting(entry)?,
             &Event::AriChanged { partner, room_type, rate_plan, from, to, days, ref runs } => {
-                let (id, hotel) = self.room_type(room_type).ok_or(Unknown)?;
-                let rate_plan = match rate_plan {
-                    Some(plan) => Some(self.rate_plan(plan).ok_or(Unknown)?),
-                    None => None,
-                };
-                let (hotel, _) = self.at(hotel)?;
-                let values = Values { days: days.0, edits: edits::of(runs) };
-                let written = Written { room_type: id, rate_plan, from, to, values };
-                ((hotel, Some(partner)), What::InventoryChanged(written))
+                let (hotel, written) = self.written(room_type, rate_plan, days, runs)?;
+                ((hotel, Some(partner)), What::InventoryChanged(Written { from, to, ..written }))
             }
+            &Event::NightsEnded { room_type, rate_plan, ref runs } => {
+                let (hotel, written) = self.written(room_type, rate_plan, Weekdays::ALL, runs)?;
+                ((hotel, None), What::NightsEnded(written))
+            }
+            &Event::RoomsBlocked { room_type, ref runs } => {
+                let (hotel, written) = self.written(room_type, None, Weekdays::ALL, runs)?;
+                ((hotel, None), What::RoomsBlocked(written))
+            }
+            &Event::HistoryBegun { first } => ((None, None), What::HistoryBegun(Retired { first })),
             &Event::InventoryOversubscribed { room_type, night, deficit } => {
                 let (room_type, hotel) = self.room_type(room_type).ok_or(Unknown)?;
                 let what = Oversubscribed { room_type, night, deficit };
@@ -153,6 +155,21 @@ impl PublicIds {
             _ => return self.catalogue_change(event, before),
         };
         Ok(Some(found))
+    }
+
+    fn written(
+        &mut self,
+        room_type: RoomTypeIx,
+        rate_plan: Option<RatePlanIx>,
+        days: Weekdays,
+        runs: &[Run],
+    ) -> Result<(Option<HotelId>, Written), Unknown> {
+        let (room_type, hotel) = self.room_type(room_type).ok_or(Unknown)?;
+        let rate_plan = rate_plan.map(|plan| self.rate_plan(plan).ok_or(Unknown)).transpose()?;
+        let from = runs.iter().map(|run| run.from).min().unwrap_or_default();
+        let to = runs.iter().map(|run| run.to).max().unwrap_or_default();
+        let values = Values { days: days.0, edits: edits::of(runs) };
+        Ok((self.at(hotel)?.0, Written { room_type, rate_plan, from, to, values }))
     }
 
     fn terms(&mut self, terms: &Terms, nightly: bool) -> Result<TermsRecord, Unknown> {
@@ -310,7 +327,11 @@ fn is_consequence(event: &Event) -> bool {
         Event::WaitlistChanged(entry) => {
             !matches!(entry.status, waitlist::Status::Waiting | waitlist::Status::Cancelled)
         }
-        Event::PaymentLapsed { .. } | Event::NightsRetired { .. } => true,
+        Event::PaymentLapsed { .. }
+        | Event::NightsRetired { .. }
+        | Event::NightsEnded { .. }
+        | Event::RoomsBlocked { .. }
+        | Event::HistoryBegun { .. } => true,
         _ => false,
     }
 }

@@ -84,6 +84,12 @@ impl Kind {
         self as u8
     }
 
+    /// Whether it only completes the history of calendars, and is nobody's action.
+    #[must_use]
+    pub const fn is_bookkeeping(self) -> bool {
+        matches!(self, Self::NightsEnded | Self::RoomsBlocked | Self::HistoryBegun)
+    }
+
     #[must_use]
     pub fn of_name(name: &str) -> Option<Self> {
         Self::ALL.iter().copied().find(|kind| kind.name() == name)
@@ -152,4 +158,9 @@ kinds! {
     PaymentChanged(Paid) = 112, "payment.changed";
     /// What no ledger has: money without a booking, and a hotel's payment settings.
     PaymentNoted(Noted) = 113, "payment.noted";
+    /// The last values of a calendar's retired nights, as `before`.
+    NightsEnded(Written) = 120, "history.nights_ended";
+    RoomsBlocked(Written) = 121, "history.rooms_blocked";
+    /// An upgraded cluster keeps the history of calendars from here on.
+    HistoryBegun(Retired) = 122, "history.begun";
 }

@@ -8,6 +8,9 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::thread;
 
 use anyhow::{anyhow, ensure};
+use holdfast_engine::civil::{DAY_MS, LogTimeMs};
+use holdfast_engine::ids::{HotelId, HotelIx};
+use holdfast_server::clock;
 
 use self::upload::{Form, Partner};
 use super::{Door, Load};
@@ -20,12 +23,14 @@ use crate::peers::redis::{self, Redis};
 use crate::plot::{self, Bar};
 use crate::report::{Includes, figure, medians, per_s, row, short, title};
 use crate::stopwatch::{rate, timed};
+use crate::world::World;
 
 /// A year of these is a million nights.
 const ROOM_TYPES: usize = 2_740;
 /// As ranges, a million nights are too few to time, so they are written this often.
 const RANGE_PASSES: u32 = 20;
 const LONG_PASSES: u32 = 5;
+const HISTORY_ROUNDS: usize = 21;
 const HOLDS_PER_S: f64 = 2_000.0;
 
 pub fn run(scale: Scale, scratch: &Path) -> anyhow::Result<()> {
@@ -38,6 +43,7 @@ pub fn run(scale: Scale, scratch: &Path) -> anyhow::Result<()> {
     let mut partner = Partner::new(&door, u32::try_from(scale.of(ROOM_TYPES))?);
     memory(&mut partner)?;
     speed(&door, &mut partner, scale, scratch)?;
+    history(&mut partner)?;
     beside_guests(&door, &mut partner, scale)?;
     for (name, path) in [("digest", "/v1/ari/digest"), ("export", "/v1/ari")] {
         let (time, bytes) = timed(|| partner.get(path));
@@ -113,6 +119,25 @@ fn compare([lines, csv, ranges, postgres, redis]: [f64; 5]) -> std::io::Result<(
         "single nights per second, on disk",
         &bars,
     )
+}
+
+/// A year of one hotel, before and after a line for each night of all hotels.
+fn history(partner: &mut Partner) -> anyhow::Result<()> {
+    let now = LogTimeMs(clock::wall_clock_ms());
+    let ms = now.0 % DAY_MS;
+    let time = format!("{:02}:{:02}:{:02}", ms / 3_600_000, ms / 60_000 % 60, ms / 1_000 % 60);
+    let present = format!("/v1/ari?hotel={}", HotelId(World::hotel_id(HotelIx(0))));
+    let past = format!("{present}&as_of={}T{time}.{:03}Z", now.night(), ms % 1_000);
+    let body = partner.body(Form::Ndjson, 1);
+    partner.send(&body, &AtomicBool::new(false))?;
+    let read = |path: &str| {
+        let (time, bytes) = timed(|| partner.get(path));
+        bytes.map(|_| time.as_secs_f64())
+    };
+    let rounds = (0..HISTORY_ROUNDS).map(|_| Ok([read(&present)?, read(&past)?]));
+    let [present, past] = medians(&rounds.collect::<anyhow::Result<Vec<_>>>()?);
+    figure("a hotel's past calendar ÷ its present one", past / present);
+    Ok(())
 }
 
 fn beside_guests(door: &Door, partner: &mut Partner, scale: Scale) -> anyhow::Result<()> {

@@ -11,6 +11,7 @@ use crate::event::{Event, Run, Runs};
 use crate::ids::RoomTypeIx;
 use crate::inventory::{Cell, Given, OutOfOrder, Row};
 use crate::limits::{OVERBOOK_MAX, ROOMS_PER_CELL_MAX};
+use crate::rules::Feature;
 use crate::state::Shared;
 use crate::sync::AtomicU64;
 
@@ -77,7 +78,11 @@ impl<'a> Cells<'a> {
         let settings = Cell(u64::MAX).with_blocked(0).with_held(0).with_sold(0);
         let written = self.patch.map_or(settings.0, |patch| !patch.keep);
         let (mut entries, mut entry_runs) = (Vec::new(), Vec::new());
-        let (mut of_cells, mut of_entries) = (Runs::new(runs), Runs::new(&mut entry_runs));
+        let rules = shared.rules();
+        let mut excess_runs = Vec::new();
+        let mut of_cells = Runs::new(rules, runs);
+        let mut of_entries = Runs::new(rules, &mut entry_runs);
+        let mut of_excess = Runs::new(rules, &mut excess_runs);
         let stored = walk(self.row, line, |night, slot| {
             // Relaxed: only the writer stores.
             let before = Cell(slot.load(Ordering::Relaxed));
@@ -87,6 +92,7 @@ impl<'a> Cells<'a> {
                     let was = self.out_of_order.given(night, before);
                     let (after, given) = self.change(before, was)?;
                     of_entries.note(night, was.withdrawn(), given.withdrawn());
+                    of_excess.note(night, was.excess(), given.excess());
                     let has_entry = was.out_of_order + given.out_of_order > 0;
                     entries.extend(has_entry.then_some((night, given)));
                     after
@@ -101,9 +107,13 @@ impl<'a> Cells<'a> {
         debug_assert!(stored.is_ok(), "the nights were checked before");
         of_cells.finish();
         of_entries.finish();
+        of_excess.finish();
         if !entries.is_empty() {
             shared.set_out_of_order(room_type, self.out_of_order.with(&entries));
             runs.append(&mut entry_runs);
+            if rules.has(Feature::CalendarHistory) {
+                runs.append(&mut excess_runs);
+            }
         }
         shared.forget_rooms(room_type, line.from, line.span());
     }

@@ -61,7 +61,7 @@ fn names(line: &Line, absolute: bool) -> (Vec<&'static str>, Vec<&'static str>) 
     let [min_arrival, max_arrival, min_through, max_through, min_advance, max_advance, cut_off] =
         rules_written(change);
     for (name, named) in [
-        ("price", change.price.is_some()),
+        ("price", change.price.is_some() || removes_price(line)),
         ("min_stay_arrival", min_arrival),
         ("max_stay_arrival", max_arrival),
         ("min_stay_through", min_through),
@@ -95,6 +95,10 @@ fn rules_touched(change: &Change) -> [(bool, bool); 7] {
     std::array::from_fn(|bit| (set[bit], change.clear.0 >> bit & 1 == 1))
 }
 
+fn removes_price(line: &Line) -> bool {
+    line.change.clear.0 >> 7 == 1
+}
+
 fn rules_written(change: &Change) -> [bool; 7] {
     rules_touched(change).map(|(set, cleared)| set || cleared)
 }
@@ -117,6 +121,9 @@ fn fields(line: &Line, absolute: bool) -> BTreeSet<Field> {
 
 impl Model {
     pub(super) fn allot(&mut self, verb: &Allot) -> Answer {
+        if !self.has_rules(3) && verb.lines.iter().any(removes_price) {
+            return Code::Malformed.into();
+        }
         if !acts(verb.principal, verb.partner) {
             return Code::NotFound.into();
         }
@@ -239,6 +246,7 @@ impl Model {
                 rules_touched(change).iter().any(|&(set, cleared)| set && cleared),
                 LineRefusal::Contradiction,
             ),
+            (change.price.is_some() && removes_price(line), LineRefusal::Contradiction),
             (room_type.is_none(), LineRefusal::UnknownRoomType),
             (hotel.is_some_and(|hotel| hotel.partner != verb.partner), LineRefusal::NotYours),
             (!plan_fits, LineRefusal::UnknownRatePlan),
@@ -259,7 +267,7 @@ impl Model {
         let plan = line.rate_plan.and_then(|plan| self.plans.get(plan.at()));
         let pairs = line.change.occupancy.unwrap_or_default().pairs().count();
         plan.is_some_and(|plan| plan.draft.derived_from.is_some())
-            && (line.change.price.is_some() || pairs > 0)
+            && (line.change.price.is_some() || pairs > 0 || removes_price(line))
     }
 
     fn is_price_out(&self, line: &Line) -> bool {
@@ -359,7 +367,7 @@ fn changed_word(line: &Line, before: Rate, defaults: &StayRules) -> Result<Rate,
     };
     let cleared = change.clear.contains(Rules::CUT_OFF);
     let after = Rate {
-        price: change.price.map(|price| price.0).or(before.price),
+        price: change.price.map(|price| price.0).or(before.price).filter(|_| !removes_price(line)),
         min_arrival: stay(change.min_stay_arrival, Rules::MIN_STAY_ARRIVAL, before.min_arrival),
         max_arrival: stay(change.max_stay_arrival, Rules::MAX_STAY_ARRIVAL, before.max_arrival),
         min_through: stay(change.min_stay_through, Rules::MIN_STAY_THROUGH, before.min_through),

@@ -61,6 +61,10 @@ selecting!(ExportParams {
     pub daily: bool,
     /// NDJSON lines are numbered after the last `seq` of this source. Default `default`.
     pub source: Option<String>,
+    /// The values as they were at this moment of the last 35 days. `from` then defaults to that day,
+    /// and may be a night that is over.
+    #[param(format = DateTime)]
+    pub as_of: Option<String>,
 });
 
 selecting!(DigestParams {

@@ -7,6 +7,7 @@ use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
 use super::{PriceRange, Refusal};
+use crate::import::LineError;
 use crate::json::push_line;
 use crate::language::{Language, Message};
 use crate::problem::translate;
@@ -175,9 +176,20 @@ pub struct Counts {
     /// The lowest and highest accepted price, for each currency.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub prices: Vec<PriceRange>,
+    /// The first lines that were accepted although they look like mistakes.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schema(max_items = 20)]
+    pub warnings: Vec<LineError>,
+    /// How many warnings there are, listed or not; absent if there is none.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub warnings_total: Option<u64>,
 }
 
 impl Counts {
+    pub fn translate_warnings(&mut self, language: Language) {
+        self.warnings = self.warnings.drain(..).map(|it| it.in_language(language)).collect();
+    }
+
     /// Notes why the stream ended early.
     pub fn broken(&mut self, mut why: Refusal, language: Language) {
         translate::detail(language, &why.code, "", &why.message, &mut why.detail);

@@ -4,6 +4,7 @@ mod values;
 
 use std::collections::{HashMap, HashSet};
 
+use holdfast_engine::catalogue::Adjustment;
 use holdfast_engine::{Night, Weekdays};
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
@@ -66,6 +67,8 @@ pub struct CalendarEdit {
     pub nights: Nights,
     /// In the order of [`Field::ALL`].
     pub values: Values,
+    /// Raises or lowers the prices of all plans beneath the rows. The price in `values` is then unused.
+    pub adjustment: Option<Adjustment>,
     pub precondition: Option<Precondition>,
     pub accept_warnings: bool,
     /// The longest inverse that the sender can keep, in bytes.
@@ -94,6 +97,7 @@ impl CalendarEditBody {
             rows: self.rows.into_iter().collect(),
             nights: Nights { from, to, days },
             values,
+            adjustment: None,
             precondition: self.expected_digest.map(Precondition::Digest),
             accept_warnings: self.accept_warnings,
             undo_bytes_max: UNDO_BYTES_MAX,
@@ -140,7 +144,7 @@ pub struct CalendarUndoBody {
 pub struct CalendarUndoView {
     /// False if the nights had their former values already.
     pub changed: bool,
-    /// Whether nights that had no price were closed instead, because a price cannot be removed.
+    /// Whether nights that had no price were closed instead, which happens only during an upgrade from 0.2.
     pub closed_unpriced: bool,
     /// A night of the edit, to which a page returns.
     #[serde(skip)]

@@ -4,9 +4,10 @@ use std::ops::RangeInclusive;
 
 use holdfast_engine::Night;
 use holdfast_engine::ari::LineRefusal;
-use holdfast_engine::money::Amount;
+use holdfast_engine::civil::LogTimeMs;
 
 use super::refused::Decided;
+use crate::ari::PriceChange;
 use crate::calendar::edit::{Field, Nights};
 use crate::calendar::rows::Row;
 
@@ -50,6 +51,14 @@ pub enum CalendarError {
     UndoInvalid,
     /// The nights were changed again after the edit.
     UndoStale,
+    /// The history has no changes before this moment.
+    HistoryGone(LogTimeMs),
+    /// The moment in this field has not come yet.
+    Future(&'static str),
+    /// The past of so many hotels and nights cannot be read at once.
+    HistoryTooLarge,
+    /// None of the nights has a price to raise or lower.
+    NoPriceToChange,
 }
 
 /// Why no chosen row takes a value.
@@ -66,12 +75,8 @@ pub enum UnusedValue {
 pub enum Warning {
     /// The edit leaves fewer rooms than are promised.
     Overbooked(Vec<Shortage>),
-    /// A price is so far from the present one that a digit may be missing, or one too many.
-    PriceJump {
-        night: Night,
-        old: Amount,
-        new: Amount,
-    },
+    /// A price is suspect, or is computed from one that the sender has not seen.
+    PriceJump(PriceChange),
     /// On this night, prices by occupancy take the place of the one that is set.
     OccupancyPrices(Night),
     TooLargeToUndo,

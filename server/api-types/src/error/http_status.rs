@@ -185,6 +185,23 @@ fn of_calendar(error: CalendarError) -> Problem {
             let detail = "That is too much for one change. Choose fewer nights.";
             Problem::field("/to", "field.range", detail)
         }
+        CalendarError::HistoryGone(since) => {
+            let since = crate::instant::utc(since);
+            let detail = message!("The history of this calendar reaches back to {since}.", since);
+            Problem::new(StatusCode::GONE, "calendar.history_gone", detail)
+        }
+        CalendarError::Future(pointer) => {
+            Problem::field(pointer, "instant.invalid", "must not be in the future")
+        }
+        CalendarError::HistoryTooLarge => {
+            let detail = "That is too much history for one request. Choose fewer hotels or nights.";
+            Problem::field("?to", "field.range", detail)
+        }
+        CalendarError::NoPriceToChange => Problem::field(
+            "/price",
+            "field.invalid",
+            "These nights have no price to raise or lower.",
+        ),
         CalendarError::Stale(_) | CalendarError::UndoStale => Problem::version_mismatch(),
         CalendarError::Warned(warnings) => {
             Problem::invalid(warnings.iter().map(of_warning).collect())
@@ -208,7 +225,7 @@ fn of_calendar(error: CalendarError) -> Problem {
 fn of_warning(warning: &Warning) -> FieldError {
     let (pointer, detail) = match warning {
         Warning::Overbooked(_) => ("/allotment", "More rooms than that are already held or sold."),
-        Warning::PriceJump { .. } => ("/price", "The price is far from the present one."),
+        Warning::PriceJump { .. } => ("/price", "The price is zero, or far from the present one."),
         Warning::OccupancyPrices(_) => ("/price", "Prices by number of adults apply instead."),
         Warning::TooLargeToUndo => ("/to", "This change is too large to be undone."),
     };

@@ -5,6 +5,7 @@
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
+use super::LineError;
 use crate::ari::DateOrder;
 use crate::ari::format::Charset;
 use crate::typed::DecimalMark;
@@ -32,7 +33,7 @@ pub struct Understood {
     /// The row of the first header, from 1.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub header_row: Option<u64>,
-    /// Whether a table has dates or room types across its top.
+    /// Whether a table has dates, room types, days or parties across its top.
     pub is_grid: bool,
     /// The columns, each heading once. The dates of a grid count as one column.
     #[schema(max_items = 64)]
@@ -42,6 +43,75 @@ pub struct Understood {
     pub skipped_rows: Vec<SkippedRow>,
     /// How many rows were skipped, listed or not.
     pub skipped_count: u64,
+    /// What is asked, or was answered, about titles, remarks, sheets and rows that overlap.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schema(max_items = 40)]
+    pub questions: Vec<Question>,
+    /// In a dry run: the start of each table, with what its cells were taken for.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schema(max_items = 512)]
+    pub preview: Vec<PreviewRow>,
+    /// A job shows them with those of its prices.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schema(ignore)]
+    pub warnings: Vec<LineError>,
+}
+
+impl Understood {
+    /// Whether both found the same rows and columns. Released builds store only those.
+    pub fn has_layout_of(&self, other: &Self) -> bool {
+        let layout = |it: &Self| Self {
+            questions: Vec::new(),
+            preview: Vec::new(),
+            warnings: Vec::new(),
+            ..it.clone()
+        };
+        layout(self) == layout(other)
+    }
+}
+
+/// Something that has more than one reading. Answer with `columns=subject:answer`.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[schema(as = ImportQuestion)]
+pub struct Question {
+    /// The start of a title, the name of a sheet or a column, or a word such as `#hidden`.
+    #[schema(max_length = 64)]
+    pub subject: String,
+    /// The answers that it takes.
+    #[schema(max_items = 8)]
+    pub answers: Vec<String>,
+    /// The answer that was used. Without one, nothing is written.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schema(max_length = 256)]
+    pub answer: Option<String>,
+    /// Where and why it is asked, until it is answered.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub cause: Option<LineError>,
+}
+
+/// A row of the file.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[schema(as = ImportPreviewRow)]
+pub struct PreviewRow {
+    /// Its row in its sheet, from 1; 0 for the name of a sheet.
+    pub row: u64,
+    /// Whether it is a part of a header.
+    pub is_header: bool,
+    /// Its first cells.
+    #[schema(max_items = 14)]
+    pub cells: Vec<PreviewCell>,
+}
+
+/// A cell of the file.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[schema(as = ImportPreviewCell)]
+pub struct PreviewCell {
+    /// How it begins.
+    #[schema(max_length = 64)]
+    pub text: String,
+    /// The fields that it gave, separated by spaces; empty if it was not used.
+    #[schema(max_length = 128)]
+    pub read_as: String,
 }
 
 /// A sheet of a workbook.

@@ -45,7 +45,13 @@ pub fn currency(text: &str) -> Option<Currency> {
     of_code(&text).or_else(|| iso4217::find(codes_of_sign(&text)?))
 }
 
-pub(super) fn is_currency(sign: &str) -> bool {
+/// The same, but a sign of several currencies stands for `usual` if it can, and else for the first.
+pub fn currency_near(sign: &str, usual: Option<Currency>) -> Option<Currency> {
+    let first = || iso4217::find(codes_of_sign(sign)?.split(' ').next()?);
+    usual.filter(|it| may_stand_for(sign, *it)).or_else(|| of_code(sign)).or_else(first)
+}
+
+pub fn is_currency(sign: &str) -> bool {
     of_code(sign).is_some() || codes_of_sign(sign).is_some()
 }
 

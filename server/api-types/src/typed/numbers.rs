@@ -97,6 +97,13 @@ pub fn is_number(text: &str) -> bool {
     Numeral::parse(&plain(text)).is_some_and(|it| it.marks() != Marks::Malformed)
 }
 
+/// Whether a plus or a minus stands before its digits.
+pub fn is_signed(text: &str) -> bool {
+    let is_digit = |it: char| it.is_ascii_digit();
+    !text.starts_with(is_digit)
+        && plain(text).split_once(is_digit).is_some_and(|it| it.0.contains(['+', '-']))
+}
+
 fn read(
     text: &str,
     decimals: u8,

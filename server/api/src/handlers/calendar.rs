@@ -4,13 +4,16 @@ use axum::extract::State;
 use holdfast_api_types::calendar::edit::{
     CalendarEditBody, CalendarEditView, CalendarUndoBody, CalendarUndoView,
 };
+use holdfast_api_types::calendar::restore::{
+    CalendarRestoreBody, CalendarRestoreView, RestoreMode, RestoreParams,
+};
 use holdfast_api_types::calendar::{CalendarParams, CalendarView};
 use holdfast_api_types::error::calendar::Warning;
 use holdfast_api_types::language::Language;
 use holdfast_api_types::problem::Problem;
-use holdfast_engine::ids::HotelId;
-use holdfast_http::auth::{MaybePrincipal, Partner};
-use holdfast_http::body::Json;
+use holdfast_engine::ids::{HotelId, ImportId};
+use holdfast_http::auth::{Manager, MaybePrincipal, Partner};
+use holdfast_http::body::{Json, MaybeJson};
 use holdfast_http::caching::Keep;
 use holdfast_http::query::{Id, Query};
 use holdfast_http::reply::Reply;
@@ -83,5 +86,47 @@ pub async fn undo(
         caller.undo_calendar_edit(&hotel, &body.undo).await.map_err(Problem::from)
     }));
     let done = waits::outside(state.lanes.bulk().run(work)).await?;
+    Ok(Reply::ok(&done.made).done(&done))
+}
+
+/// Restore a hotel's calendar to a past moment
+///
+/// Gives the nights the rooms, prices and restrictions that they had then, and removes prices where
+/// there were none. Holds and bookings stay. A retry writes only what still differs.
+#[utoipa::path(post, path = "/v1/hotels/{id}/calendar/restore", params(RestoreParams),
+    request_body = CalendarRestoreBody, responses((status = 200, body = CalendarRestoreView)))]
+pub async fn restore(
+    State(state): State<AppState>,
+    Manager(principal): Manager,
+    Id(id): Id<HotelId>,
+    Query(params): Query<RestoreParams>,
+    Json(body): Json<CalendarRestoreBody>,
+) -> Result<Reply, Problem> {
+    let request = body.check(params)?;
+    let inner = state.clone();
+    let work = async move { Ok(inner.restore_calendar(&principal, id, request).await?) };
+    let done = waits::outside(state.lanes.bulk().run(origin::inherit(Box::pin(work)))).await?;
+    Ok(Reply::ok(&done.made).done(&done))
+}
+
+/// Undo an import
+///
+/// Puts back the values that the import replaced, except those that somebody has changed since, and
+/// removes prices where there were none. Holds and bookings stay. A retry writes only what is left.
+#[utoipa::path(post, path = "/v1/imports/{id}/undo", params(RestoreParams),
+    request_body = Option<RestoreParams>,
+    responses((status = 200, body = CalendarRestoreView)))]
+pub async fn undo_import(
+    State(state): State<AppState>,
+    Manager(principal): Manager,
+    Id(id): Id<ImportId>,
+    Query(params): Query<RestoreParams>,
+    MaybeJson(body): MaybeJson<RestoreParams>,
+) -> Result<Reply, Problem> {
+    let dry_run = params.dry_run || body.is_some_and(|body| body.dry_run);
+    let inner = state.clone();
+    let work =
+        async move { Ok(inner.undo_import(&principal, id, RestoreMode::of(dry_run)).await?) };
+    let done = waits::outside(state.lanes.bulk().run(origin::inherit(Box::pin(work)))).await?;
     Ok(Reply::ok(&done.made).done(&done))
 }

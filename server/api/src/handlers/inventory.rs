@@ -12,8 +12,8 @@ use holdfast_http::state::AppState;
 
 /// Read the inventory
 ///
-/// Sorted by room type, oldest first, then by night. Past nights and nights beyond the horizon are
-/// left out.
+/// Sorted by room type, oldest first, then by night. Nights beyond the horizon are left out, and so
+/// are past nights without `as_of`.
 #[utoipa::path(get, path = "/v1/hotels/{id}/inventory", params(Range),
     responses((status = 200, body = Page<CellView>)))]
 pub async fn read(
@@ -22,5 +22,5 @@ pub async fn read(
     Id(id): Id<HotelId>,
     Query(range): Query<Range>,
 ) -> Result<Reply, Problem> {
-    Ok(Reply::ok(&state.on_behalf_of(&principal).inventory(id, &range)?))
+    Ok(Reply::ok(&Box::pin(state.inventory(&principal, id, &range)).await?))
 }

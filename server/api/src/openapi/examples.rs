@@ -61,6 +61,10 @@ fn of(operation: Operation) -> Option<Value> {
         UndoCalendarEdit => {
             json!({"undo": "5f0c1e7a9b3d4c2e8a6f0b1d3c5e7a90-2864434397-p0.20920.20924.127.2_250000"})
         }
+        UndoImport => json!({"dry_run": true}),
+        RestoreCalendar => {
+            json!({"as_of": "2027-01-10T10:00:00+07:00", "from": "2027-04-01", "to": "2027-04-30"})
+        }
         CreateBlock => block(),
         UpdateBlock => json!({"name": "Wedding of May and Nok"}),
         CreatePromoCode | UpdatePromoCode => promo(),

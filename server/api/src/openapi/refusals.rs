@@ -216,6 +216,14 @@ const PAYMENT: Codes = &[
     "payment.unknown",
 ];
 /// Errors in a range of dates.
+const SELECTION: &[&str] = &[
+    "ari.too_many_streams",
+    "field.required",
+    "word.unknown",
+    "hotel.not_found",
+    "room_type.not_found",
+];
+const HISTORY: &[&str] = &["calendar.history_gone", "engine.upgrading", "instant.invalid"];
 const RANGE: Codes = &["date.invalid", "date.order"];
 /// For operations that check a password.
 const PASSWORD: Codes = &["auth.disabled", "auth.invalid_credentials", "auth.locked"];
@@ -245,7 +253,8 @@ fn own(operation: Operation) -> &'static [Codes] {
             RANGE,
             &["promo.code_invalid", "room_type.not_found", "rate_plan.not_found"],
         ],
-        GetCalendar | GetInventory => &[RANGE],
+        GetCalendar => &[RANGE],
+        GetInventory => &[RANGE, HISTORY],
         FollowAvailability => &[RANGE, &["events.too_many"]],
 
         CreateHold => &[DATES, STAY, TEXT, HOLD, &["hold.not_found", "hold.quota_exceeded"]],
@@ -376,10 +385,18 @@ fn own(operation: Operation) -> &'static [Codes] {
         WriteAri => {
             &[&["ari.too_many_streams", "currency.unknown", "hotel.not_found", "word.unknown"]]
         }
-        ReadAri | GetAriDigest => &[
-            RANGE,
-            &["ari.too_many_streams", "field.required", "word.unknown"],
-            &["hotel.not_found", "room_type.not_found"],
+        ReadAri => &[RANGE, SELECTION, HISTORY],
+        GetAriDigest => &[RANGE, SELECTION],
+        RestoreCalendar => &[RANGE, HISTORY, &["calendar.refused", "precondition.failed"]],
+        UndoImport => &[
+            HISTORY,
+            &[
+                "calendar.refused",
+                "field.range",
+                "hotel.not_found",
+                "import.running",
+                "precondition.failed",
+            ],
         ],
         GetAriSource => &[&["not_found"]],
         EditCalendar => &[

@@ -26,6 +26,8 @@ struct Item {
     code: Option<String>,
     currency: Option<String>,
     derived_from: Option<IgnoredAny>,
+    max_adults: Option<u8>,
+    base_occupancy: Option<u8>,
 }
 
 impl Item {
@@ -66,6 +68,7 @@ pub async fn fetch(
             let plans = plans.into_iter().map(|plan| RatePlanEntry {
                 name: plan.name(),
                 is_derived: plan.derived_from.is_some(),
+                base_adults: plan.base_occupancy.or(room_type.max_adults).unwrap_or(u8::MAX),
                 id: plan.id,
                 code: plan.code,
             });

@@ -77,8 +77,8 @@ fn charset(name: &str) -> Result<Charset, &'static str> {
 fn column(choice: &str) -> Result<(String, String), String> {
     let parts = choice.rsplit_once(['=', ':']).filter(|(_, field)| Choices::is_meaning(field));
     parts.map(|(heading, field)| (heading.to_owned(), field.to_owned())).ok_or_else(|| {
-        let fields: Vec<_> = Choices::fields().chain([Choices::IGNORE]).collect();
-        format!("expected a heading, '=' and one of {}", fields.join(", "))
+        let fields: Vec<_> = Choices::fields().chain([Choices::IGNORE, Choices::SKIP]).collect();
+        format!("expected a heading, '=' and one of {}; or days or dates", fields.join(", "))
     })
 }
 

@@ -30,6 +30,16 @@ pub fn describe(understood: &Understood) -> String {
             (_, None) => parts.push(format!("{heading} is ignored")),
         }
     }
+    for question in understood.questions.iter().filter(|it| it.answer.is_none()) {
+        parts.push(format!(
+            "{} needs --column HEADING={}",
+            json!(question.subject),
+            question.answers.join("|")
+        ));
+    }
+    parts.extend(
+        understood.warnings.iter().map(|it| format!("warning for row {} ({})", it.line, it.detail)),
+    );
     if understood.skipped_count > 0 {
         parts.push(format!("rows skipped: {}", understood.skipped_count));
     }

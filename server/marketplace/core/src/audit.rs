@@ -5,6 +5,7 @@
 //! once, or says from when on it does.
 
 mod cell;
+mod index;
 mod keys;
 pub mod limits;
 pub mod params;
@@ -19,6 +20,7 @@ mod trail;
 pub mod values;
 pub mod view;
 
+pub use self::index::{Changes, Index, Topic};
 pub use self::query::{ChangePage, Filter, Order, Query};
 pub use self::redact::redact;
 pub use self::segment::{Damage, Segment};

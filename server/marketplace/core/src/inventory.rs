@@ -15,3 +15,4 @@ pub use holdfast_api_types::error::calendar::{CalendarError, Shortage, UnusedVal
 
 pub use self::lines::{Source, submit};
 pub use self::warnings::shortage_after;
+pub use self::write::first_refusal;

@@ -127,8 +127,6 @@ pub const FX_REPLACED_MS_KEPT: u64 = 24 * 60 * 60 * 1_000;
 /// Nights, in all rows, that one change of the calendar writes.
 pub const CALENDAR_CELLS_CHANGED_MAX: usize = 250_000;
 
-/// The factor by which a change of the calendar raises or lowers a price without asking again.
-pub const CALENDAR_PRICE_FACTOR_MAX: i64 = 3;
 /// Headings of columns whose meaning is remembered for a hotel; the oldest gives way.
 pub const REMEMBERED_COLUMNS_MAX: usize = 64;
 

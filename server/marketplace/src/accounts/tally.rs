@@ -43,6 +43,8 @@ pub enum Counted {
     /// By the visitors' network.
     SignOuts(u128),
     Slips(BookingId),
+    /// By the import, or else by the hotel.
+    SuspectPrices(u128, UserId),
 }
 
 /// How often it has happened in the hour that began with the first time.
@@ -91,7 +93,7 @@ pub fn count_after(
         Counted::Foundings(_) => FOUNDINGS_PER_HOUR_MAX,
         Counted::Registrations(_) | Counted::SignOuts(_) => REGISTRATIONS_PER_HOUR_MAX,
         Counted::Refreshes(_) => REFRESHES_PER_HOUR_MAX,
-        Counted::ResetsEnded(_) => 1,
+        Counted::ResetsEnded(_) | Counted::SuspectPrices(..) => 1,
         Counted::Lookups(_) => LOOKUPS_PER_HOUR_MAX,
         Counted::TotpCodes(_) => TOTP_CODES_PER_HOUR_MAX,
         Counted::Slips(_) => crate::limits::SLIPS_PER_HOUR_MAX,

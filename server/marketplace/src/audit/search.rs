@@ -137,7 +137,7 @@ fn lines(viewer: &Viewer, found: &ChangePage) -> Vec<u8> {
     lines
 }
 
-fn search_error(error: audit::Error) -> Error {
+pub(crate) fn search_error(error: audit::Error) -> Error {
     match error {
         audit::Error::Busy => Error::Unavailable(Unavailable::Busy { retry_after_s: 1 }),
         audit::Error::Incomplete => EventError::AuditIncomplete.into(),

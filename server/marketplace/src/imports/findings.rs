@@ -37,24 +37,40 @@ impl Findings {
     /// The columns that were chosen for the file, each with its meaning if that holds for later
     /// files too.
     pub fn to_remember(&self, choices: &Choices) -> Vec<(String, Option<String>)> {
-        let columns = self.understood.0.iter().flat_map(|understood| &understood.columns);
-        let chosen = columns.filter_map(|column| {
-            let heading = folded(&column.heading);
-            let (_, meaning) = choices.columns.iter().find(|(it, _)| folded(it) == heading)?;
-            let lasts = self.is_lasting(&column.heading, meaning);
-            Some((column.heading.clone(), lasts.then(|| meaning.clone())))
+        let Some(Understood { columns, questions, .. }) = &self.understood.0 else {
+            return Vec::new();
+        };
+        let mut subjects: Vec<_> = columns.iter().map(|it| &it.heading).collect();
+        subjects.extend(
+            questions
+                .iter()
+                .map(|it| &it.subject)
+                .filter(|it| columns.iter().all(|column| column.heading != **it)),
+        );
+        let chosen = subjects.into_iter().filter_map(|subject| {
+            let (_, meaning) =
+                choices.columns.iter().find(|(it, _)| folded(it) == folded(subject))?;
+            Some((subject.clone(), self.is_lasting(subject, meaning).then(|| meaning.clone())))
         });
         chosen.collect()
     }
 
     fn is_lasting(&self, heading: &str, meaning: &str) -> bool {
         // Programs and exports rely on the names of fields, and positions and dates are of one file.
-        let is_reserved =
-            Choices::is_meaning(&folded(heading)) || heading.starts_with('#') || is_date(heading);
+        let is_reserved = Choices::fields().any(|it| it == folded(heading) && it != "adults")
+            || heading.starts_with('#')
+            || is_date(heading);
         // While nothing is sold, this choice does not say which of the two the hotel means.
         let answers_nothing =
             self.circumstances.0.is_unsold && meaning == "allotment" && may_be_rooms_left(heading);
-        !is_reserved && !answers_nothing
+        // Next year, a season has other dates, and `Sheet2` other contents.
+        let mut sheets = self.understood.0.iter().flat_map(|it| &it.sheets);
+        let is_of_file = Choices::is_period(meaning)
+            || meaning == Choices::SKIP && sheets.any(|it| it.name == heading);
+        // A title such as "All rates in US Dollars" may be true of the next file.
+        let mut columns = self.understood.0.iter().flat_map(|it| &it.columns);
+        let is_overruled = meaning == Choices::IGNORE && columns.all(|it| it.heading != heading);
+        !is_reserved && !answers_nothing && !is_of_file && !is_overruled
     }
 }
 
@@ -84,7 +100,10 @@ pub struct Circumstances {
     pub today: u16,
     is_unsold: bool,
     /// The position in the log that a column of the rooms left refers to.
-    index: u64,
+    pub index: u64,
+    /// Its log time, unless a released build has begun the job.
+    pub at_ms: Option<u64>,
+    is_strict: bool,
     remembered_columns: BTreeMap<String, String>,
 }
 
@@ -100,6 +119,8 @@ impl Circumstances {
             today: today.0,
             is_unsold: cells.all(|(_, cell)| cell.promised() == 0),
             index,
+            at_ms: Some(reader.log_time_ms().0),
+            is_strict: app.policy().is_strict,
             remembered_columns: app.remembered_columns(hotel)?,
         })
     }
@@ -113,6 +134,7 @@ impl Circumstances {
         Context {
             hotels: app.hotels_in_files(job.partner, Some(job.hotel)),
             is_unsold: self.is_unsold,
+            is_strict: self.is_strict,
             version: Some(position_text(self.index)),
             remembered_columns: self.remembered_columns.clone(),
         }

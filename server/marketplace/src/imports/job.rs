@@ -5,7 +5,7 @@
 
 use bincode::{Decode, Encode};
 use holdfast_api_types::ari::format::{Bounds, Encoding, Format, Numbering, Options};
-use holdfast_api_types::ari::{Counts, DateOrder};
+use holdfast_api_types::ari::{Counts, DateOrder, PriceChange};
 use holdfast_api_types::import::{CellChange, Failure, FileType, LineError, Status};
 use holdfast_api_types::language::Language;
 use holdfast_api_types::limits::IMPORT_BYTES_MAX;
@@ -67,6 +67,12 @@ pub enum Unsettled {
         prices: Option<(Currency, [Amount; 2])>,
     },
     Refused(Json<LineError>),
+    /// Sent with a suspect price. Needs [`holdfast_engine::Feature::CalendarHistory`].
+    Suspect {
+        line: u64,
+        prices: Option<(Currency, [Amount; 2])>,
+        change: PriceChange,
+    },
 }
 
 #[derive(Debug, Clone, Encode, Decode)]

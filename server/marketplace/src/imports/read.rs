@@ -43,9 +43,16 @@ impl Job {
 impl Imports {
     /// With English texts.
     pub async fn view(&self, caller: &Principal, id: ImportId) -> Result<ImportView, Error> {
-        let job = self.own_job(caller, id).await?;
+        let mut job = self.own_job(caller, id).await?;
         let page: Page = self.app.row(Page::id(id.0, 0))?.unwrap_or_default();
         let findings: Option<Findings> = self.app.row(id)?;
+        let mut understood = findings.and_then(|findings| findings.understood.0);
+        let counts = &mut job.progress.counts.0;
+        let mut warnings = std::mem::take(&mut counts.warnings);
+        for warning in understood.iter_mut().flat_map(|it| it.warnings.drain(..)) {
+            *counts.warnings_total.get_or_insert(0) += 1;
+            warnings.push(warning);
+        }
         let end = job.end.as_ref();
         let bytes_read = job.progress.bytes_read;
         Ok(ImportView {
@@ -54,7 +61,8 @@ impl Imports {
             status: job.status(),
             dry_run: job.dry_run,
             all_or_none: job.is_all_or_none(&self.app)?,
-            understood: findings.and_then(|findings| findings.understood.0),
+            understood,
+            warnings,
             created_at: instant::utc(job.created_ms),
             ended_at: end.map(|end| instant::utc(end.at_ms)),
             progress: ProgressView { bytes: job.file.bytes, bytes_read },
@@ -168,7 +176,7 @@ impl Imports {
         self.own_job(caller, id).await?.choices(&self.app)
     }
 
-    pub(super) async fn own_job(&self, caller: &Principal, id: ImportId) -> Result<Job, Error> {
+    pub(crate) async fn own_job(&self, caller: &Principal, id: ImportId) -> Result<Job, Error> {
         let is_own = |job: &Job| caller.acting().acts_for(job.partner);
         if let Some(job) = self.app.row(id)?.filter(is_own) {
             return Ok(job);

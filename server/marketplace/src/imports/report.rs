@@ -63,14 +63,13 @@ impl<'a> Reporter<'a> {
     }
 
     async fn write_changes(&mut self, difference: &Difference) -> Result<(), Error> {
-        let edits = edits_of(&difference.runs);
-        self.changes += edits.len() as u64;
-        for edit in edits {
+        let changes = changes_of(difference);
+        self.changes += changes.len() as u64;
+        for change in changes {
             if self.writer.file().bytes >= REPORT_BYTES_MAX {
                 self.is_truncated = true;
                 break;
             }
-            let change = change(difference, edit);
             let CellChange { room_type, rate_plan, night, field, before, after } = &change;
             let plan = rate_plan.as_deref().unwrap_or("");
             let old = text(before);
@@ -83,6 +82,10 @@ impl<'a> Reporter<'a> {
         }
         Ok(())
     }
+}
+
+pub fn changes_of(difference: &Difference) -> impl ExactSizeIterator<Item = CellChange> + Send {
+    edits_of(&difference.runs).into_iter().map(|edit| change(difference, edit))
 }
 
 /// Picks changes from a report that arrives in pieces.

@@ -10,7 +10,7 @@ use futures_util::TryStreamExt;
 use holdfast_api_types::ari::format::Choices;
 use holdfast_api_types::error::Thing;
 use holdfast_api_types::error::import::ImportError;
-use holdfast_api_types::import::{ColumnMeaning, FileType};
+use holdfast_api_types::import::{ColumnMeaning, FileType, UnderstoodColumn};
 use holdfast_api_types::language::Language;
 use holdfast_api_types::principal::Principal;
 use holdfast_engine::Feature;
@@ -46,6 +46,8 @@ pub enum Verdict {
     Queued(ImportId),
     /// The file would now change something else; nothing was queued.
     ReviewAgain(Review),
+    /// The dry run has warnings, which the sender has not accepted; nothing was queued.
+    Warned,
 }
 
 /// What a job of an upload is for.
@@ -84,18 +86,18 @@ impl Imports {
         choices.sheet.take_if(|name| understood.sheets.iter().all(|sheet| sheet.name != *name));
         let said = std::mem::take(&mut choices.columns);
         // In another encoding, the headings are others too.
-        let listed =
-            if choices.charset == earlier.charset { understood.columns } else { Vec::new() };
-        for column in listed {
-            let read_as = column.field.as_deref().unwrap_or(Choices::IGNORE);
+        if choices.charset == earlier.charset {
+            choices.columns = earlier.columns;
             // What was only left as it is must not be remembered: it would never be asked about.
-            let is_choice = |meaning: &&String| {
-                column.meaning == ColumnMeaning::Asked || meaning.as_str() != read_as
+            let is_choice = |(subject, meaning): &(String, String)| {
+                let is_other = |column: &UnderstoodColumn| {
+                    column.meaning == ColumnMeaning::Asked
+                        || meaning != column.field.as_deref().unwrap_or(Choices::IGNORE)
+                };
+                understood.questions.iter().any(|it| it.subject == *subject)
+                    || understood.columns.iter().any(|it| it.heading == *subject && is_other(it))
             };
-            let chosen = said.get(&column.heading).filter(is_choice);
-            if let Some(meaning) = chosen.or(earlier.columns.get(&column.heading)) {
-                choices.columns.insert(column.heading.clone(), meaning.clone());
-            }
+            choices.columns.extend(said.into_iter().filter(is_choice));
         }
         self.review(request, upload, choices, Some(shown)).await
     }
@@ -119,6 +121,7 @@ impl Imports {
         request: &ReviewRequest,
         shown: Review,
         is_all_or_none: bool,
+        accepts_warnings: bool,
     ) -> Result<Verdict, Error> {
         let choices = self.choices_of(request, shown.job).await?;
         // An upload that is gone has been imported by an earlier click, whose job is found below.
@@ -133,8 +136,11 @@ impl Imports {
                 return Ok(Verdict::ReviewAgain(again));
             }
         }
-        // Before rules 2, a file whose dry run has rejected nothing is written row by row.
         let tried = self.view(&request.caller, shown.job).await?.counts;
+        if tried.warnings_total.is_some() && !accepts_warnings {
+            return Ok(Verdict::Warned);
+        }
+        // Before rules 2, a file whose dry run has rejected nothing is written row by row.
         let is_clean = tried.complete && tried.rejected == 0;
         let is_all_or_none =
             is_all_or_none && (self.app.reader().has(Feature::StagedImports) || !is_clean);

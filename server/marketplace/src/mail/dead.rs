@@ -57,6 +57,7 @@ impl Mailer {
             | Content::Step { .. }
             | Content::Note { .. } => "payment",
             Content::PriceFall { .. } => "price_fall",
+            Content::SuspectPrice(_) => "suspect_price",
             Content::Booking { event: Event::Confirmed, .. } => "booking_confirmed",
             Content::Booking { event: Event::Changed | Event::Upgraded, .. }
             | Content::AddressChanged { .. } => "booking_changed",

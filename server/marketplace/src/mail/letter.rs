@@ -85,6 +85,8 @@ pub enum Content {
         stage: super::transfers::Stage,
         owner: Option<UserId>,
     },
+    /// Needs [`holdfast_engine::Feature::CalendarHistory`].
+    SuspectPrice(super::prices::SuspectPrice),
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Encode, Decode)]
@@ -154,6 +156,7 @@ impl Content {
             | Self::Arrival(id) => Some(id),
             Self::Account(_)
             | Self::Notice(_)
+            | Self::SuspectPrice(_)
             | Self::Offer { .. }
             | Self::Decision { .. }
             | Self::PriceFall { .. } => None,

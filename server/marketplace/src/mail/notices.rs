@@ -117,6 +117,7 @@ impl Mailer {
     pub(super) fn limit_of(&self, content: &Content) -> Option<Counted> {
         match content {
             Content::AddressChanged { before, .. } => Some(Counted::AddressNotices(before.guest)),
+            Content::SuspectPrice(price) => Some(price.limit()),
             // A hotelier can submit and withdraw a change again and again.
             Content::Decision { hotel, decision: Decision::Awaited, owner } => {
                 Some(Counted::Notices(hotel.0 ^ owner.0))

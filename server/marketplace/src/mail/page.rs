@@ -74,6 +74,7 @@ impl Mailer {
                 return Err(Fault::Unreadable);
             }
             Content::Booking { id, event, owner } => self.about_booking(id, event, owner),
+            Content::SuspectPrice(ref price) => self.about_suspect_price(price),
             Content::Arrival(id) => self.about_arrival(id),
             Content::Notice(ref notice) => self.about_notice(notice),
             Content::AddressChanged { id, ref before } => self.about_new_address(id, before),
@@ -137,6 +138,7 @@ impl Page {
             Content::Decision { hotel, .. } => {
                 (words.t("Open the portal"), format!("/partner/hotels/{hotel}"))
             }
+            Content::SuspectPrice(ref price) => (words.t("Check and undo"), price.path_to_undo()),
             Content::Offer { hold, .. } => (words.t("Book now"), format!("/holds/{hold}")),
             Content::PriceFall { .. } => {
                 (words.t("Your saved searches"), "/saved-searches".to_owned())

@@ -118,11 +118,20 @@ impl Mailer {
                 return Err(Error::Behind);
             }
             let mut letters = Vec::new();
+            let mut warned = Vec::new();
             for raw in batch.iter() {
                 let raw = raw.map_err(FeedError::from)?;
                 if raw.kind().is_some_and(|kind| MAILED.contains(&kind)) {
                     let contents = self.contents(&raw.change().map_err(FeedError::from)?);
                     letters.extend(contents.into_iter().map(|it| Letter::new(it, raw.at_ms)));
+                } else if raw.kind() == Some(Kind::InventoryChanged)
+                    && !warned.contains(&(raw.hotel, raw.by))
+                {
+                    let contents = self.suspect_price(&raw.change().map_err(FeedError::from)?);
+                    warned.extend(contents.is_some().then_some((raw.hotel, raw.by)));
+                    letters.extend(
+                        contents.into_iter().flatten().map(|it| Letter::new(it, raw.at_ms)),
+                    );
                 }
             }
             let confirms = follower.is_confirmation_due(upto);

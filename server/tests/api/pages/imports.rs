@@ -19,6 +19,18 @@ struct Portal {
 }
 
 impl Portal {
+    async fn open(app: &TestServer) -> (Self, Hotel) {
+        let mut browser = Browser::of(app);
+        browser.enter("/register", EMAIL).await;
+        let founder = api(app).await.0;
+        let founded = founder.post("/v1/partner", key(), &json!({"name": "Inns"})).await.unwrap();
+        let approve = format!("/v1/admin/partners/{}/approve", founded.field("id").unwrap());
+        assert_eq!(app.admin().post(approve, key(), &json!({})).await.unwrap().status, 200);
+        let partner = api(app).await.0;
+        let hotel = Hotel::open(&partner, &app.admin(), &[5], 45).await;
+        (Self { browser, partner, import: format!("/partner/hotels/{}/import", hotel.id) }, hotel)
+    }
+
     async fn upload(&mut self, file: &str) -> String {
         let token = self.browser.token().await;
         let body = format!(
@@ -40,7 +52,7 @@ impl Portal {
         });
         let fields: Vec<_> = hidden.chain(fields.iter().copied()).collect();
         let reply = self.browser.submit(&format!("{}{action}", self.import), &fields).await;
-        self.ended(&reply).await
+        if reply.status == 422 { shown(&reply) } else { self.ended(&reply).await }
     }
 
     /// The page of the job that a reply leads to, in English, once the job has ended.
@@ -61,16 +73,7 @@ impl Portal {
 #[tokio::test]
 async fn the_page_asks_once_for_a_column_and_every_time_for_the_order_of_dates() {
     let app = TestServer::open().await;
-    let mut browser = Browser::of(&app);
-    browser.enter("/register", EMAIL).await;
-    let founder = api(&app).await.0;
-    let founded = founder.post("/v1/partner", key(), &json!({"name": "Inns"})).await.unwrap();
-    let approve = format!("/v1/admin/partners/{}/approve", founded.field("id").unwrap());
-    assert_eq!(app.admin().post(approve, key(), &json!({})).await.unwrap().status, 200);
-    let partner = api(&app).await.0;
-    let hotel = Hotel::open(&partner, &app.admin(), &[5], 45).await;
-    let mut portal =
-        Portal { browser, partner, import: format!("/partner/hotels/{}/import", hotel.id) };
+    let (mut portal, hotel) = Portal::open(&app).await;
     let has_two_readings = |night: &usize| {
         let date = hotel.night(*night);
         date.day() <= 12 && date.day() != date.month()
@@ -121,5 +124,23 @@ async fn the_page_asks_once_for_a_column_and_every_time_for_the_order_of_dates()
         app.admin().post(path, key(), &body).await.unwrap().ok::<Value>().unwrap();
     }
     assert!(portal.upload(&file("%F", "7")).await.contains("What does the column"));
+    app.server.shutdown().await;
+}
+
+#[tokio::test]
+async fn the_page_shows_the_sheet_and_asks_about_a_second_table_and_a_steep_drop() {
+    let app = TestServer::open().await;
+    let (mut portal, hotel) = Portal::open(&app).await;
+    let table = |price| format!("Room Type,Date,Rate\nRoom 0,{},{price}\n", hotel.night(3));
+    let page = portal.upload(&format!("{}\nExtra bed\n{}", table(15), table(600))).await;
+    assert!(page.contains("name=\"column:Extra bed\""), "{page}");
+    let page = portal.submit(&page, "/check", &[("column:Extra bed", "skip")]).await;
+    assert!(between(&page, "id=\"sheet\"", "</table>").contains("Not used"), "{page}");
+    assert!(page.contains("id=\"warnings\""), "{page}");
+    for (fields, is_imported) in [(&[][..], false), (&[("anyway", "true")][..], true)] {
+        portal.submit(&page, "", fields).await;
+        let export = shown(&portal.partner.get("/v1/ari?format=csv").await.unwrap());
+        assert_eq!(export.contains(",1500,"), is_imported, "{export}");
+    }
     app.server.shutdown().await;
 }

@@ -50,6 +50,7 @@ async fn the_stream_takes_names_and_workbooks_and_an_exported_one_changes_nothin
     let mut workbooks = vec![export.body.to_vec()];
     let reader = app.server.state().reader().clone();
     let selection = Selection {
+        past: None,
         hotels: Vec::from_iter(reader.hotel_by_id(hotel.id.parse().unwrap())),
         reader,
         room_type: None,

@@ -134,6 +134,7 @@ impl Live<'_> {
             "pre_arrival" => ctx.t("Before arrival"),
             "waitlist_offer" => ctx.t("Waitlist"),
             "price_fall" => ctx.t("Lower price"),
+            "suspect_price" => ctx.t("Please check your prices"),
             other => other,
         }
     }

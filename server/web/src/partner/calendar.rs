@@ -2,13 +2,16 @@
 
 mod cell;
 mod change;
+mod changes;
 mod form;
+mod history;
 mod import;
 mod job;
 mod labels;
 mod nights;
 mod page;
 mod refusals;
+mod restore;
 mod sheet;
 mod understood;
 
@@ -19,6 +22,12 @@ pub fn router() -> Router {
         .route("/partner/hotels/{id}/calendar", get(page::page).post(change::save))
         .route("/partner/hotels/{id}/calendar/nights", get(nights::read))
         .route("/partner/hotels/{id}/calendar/undo", post(change::undo))
+        .route("/partner/hotels/{id}/calendar/history", get(history::page))
+        .route("/partner/hotels/{id}/calendar/restore", get(restore::page).post(restore::restore))
+        .route(
+            "/partner/hotels/{id}/import/{job}/undo",
+            get(restore::import_page).post(restore::undo_import),
+        )
         .route("/partner/hotels/{id}/import", get(import::page).post(import::apply))
         .route("/partner/hotels/{id}/import/upload", post(import::upload))
         .route("/partner/hotels/{id}/import/check", post(import::check_again))

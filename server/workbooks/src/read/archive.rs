@@ -19,6 +19,23 @@ use crate::limits::{
 
 pub type Archive<'a> = ZipArchive<Cursor<&'a [u8]>>;
 
+/// Each part's time of change stands twice in an archive. Some programs write two different times,
+/// which Excel ignores and the `zip` crate refuses. The offsets are those of APPNOTE 4.3.7 and 4.3.12.
+pub fn with_equal_times(bytes: &[u8]) -> Cow<'_, [u8]> {
+    let four = |at: usize| bytes.get(at..)?.first_chunk::<4>();
+    let mut mended = Cow::Borrowed(bytes);
+    for entry in memmem::find_iter(bytes, b"PK\x01\x02") {
+        if let (Some(time), Some(header)) = (four(entry + 12), four(entry + 42))
+            && let header = u32::from_le_bytes(*header) as usize
+            && four(header) == Some(b"PK\x03\x04")
+            && four(header + 10).is_some_and(|other| other != time)
+        {
+            mended.to_mut()[header + 10..][..4].copy_from_slice(time);
+        }
+    }
+    mended
+}
+
 pub fn open(bytes: &[u8]) -> Result<Archive<'_>, Refusal> {
     // Opening keeps every entry of the directory, and tries everything that looks like its end.
     for signature in [b"PK\x01\x02", b"PK\x05\x06"] {

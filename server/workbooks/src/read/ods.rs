@@ -4,17 +4,21 @@
 //! million, and knows neither merged cells nor percentages. **Invariant:** repeating an empty row
 //! or cell costs nothing, and each repeated value is counted.
 
+use std::borrow::Cow;
 use std::collections::HashSet;
 use std::io::Read;
 
 use holdfast_api_types::ari::Refusal;
+use holdfast_api_types::ari::format::csv::UNSEEN_ZERO;
 use jiff::SignedDuration;
 use quick_xml::escape::resolve_xml_entity;
 use quick_xml::events::{BytesStart, Event};
 
 use super::archive::{Archive, attribute, walk};
+use super::hidden::Hidden;
 use super::refusals::{Limit, damaged, encrypted, unsupported};
 use super::sheets::{Position, Sheets};
+use super::style::currency_in;
 use super::value::{self, UNCALCULATED};
 use crate::limits::{DEFINITIONS_MAX, STYLE_TAG_BYTES_MAX, XML_EVENT_BYTES_MAX};
 
@@ -53,7 +57,11 @@ pub fn read_content(part: impl Read, sheets: &mut Sheets) -> Result<(), Refusal>
 struct Content {
     /// The name of the style that is being defined.
     style: String,
+    /// Those that hide a sheet, or strike a cell through.
     hiding_styles: HashSet<String>,
+    hidden: Hidden,
+    /// The end of each range of columns, and whether it strikes the cells without a style.
+    columns: Vec<(u32, bool)>,
     sheet_count: usize,
     sheet_name: String,
     position: Position,
@@ -70,6 +78,9 @@ struct Cell {
     shown: Option<String>,
     is_in_paragraph: bool,
     is_date: bool,
+    is_number: bool,
+    /// `None` without a style of its own.
+    is_struck: Option<bool>,
     /// It has a formula whose result is no string, so it must have a value.
     needs_value: bool,
     repeats: u32,
@@ -97,9 +108,14 @@ impl Content {
 
     fn start(&mut self, tag: &BytesStart<'_>) -> Result<(), Refusal> {
         let text = |name: &str| attribute(tag, name).unwrap_or_default().into_owned();
+        let is_hidden = || matches!(&*text("table:visibility"), "collapse" | "filter");
+        let is_hiding = |style: &str| Some(self.hiding_styles.contains(&*attribute(tag, style)?));
         match tag.name().into_inner() {
             "style:style" => self.style = text("style:name"),
-            "style:table-properties" if text("table:display") == "false" => {
+            "style:table-properties" | "style:text-properties"
+                if text("table:display") == "false"
+                    || !matches!(&*text("style:text-line-through-style"), "" | "none") =>
+            {
                 Limit::Structure(STYLE_TAG_BYTES_MAX).check(self.style.len())?;
                 Limit::Structure(DEFINITIONS_MAX).check(self.hiding_styles.len())?;
                 self.hiding_styles.insert(self.style.clone());
@@ -108,11 +124,25 @@ impl Content {
                 Limit::Sheets.add(&mut self.sheet_count, 1)?;
                 self.sheet_name = text("table:name");
                 self.position = (0, 0);
-                let is_hidden = self.hiding_styles.contains(&text("table:style-name"));
-                self.skipped_depth = usize::from(is_hidden);
+                self.columns.clear();
+                self.skipped_depth = usize::from(is_hiding("table:style-name") == Some(true));
             }
-            "table:table-row" => self.row_repeats = count(tag, "table:number-rows-repeated")?,
-            "table:table-cell" => self.cell = Some(Cell::of(tag)?),
+            "table:table-column" => {
+                let first = self.columns.last().map_or(0, |(end, _)| *end);
+                let repeats = count(tag, "table:number-columns-repeated")?;
+                let strikes = is_hiding("table:default-cell-style-name") == Some(true);
+                self.columns.push((first.saturating_add(repeats), strikes));
+                if is_hidden() {
+                    self.hidden.columns.add(first, repeats);
+                }
+            }
+            "table:table-row" => {
+                self.row_repeats = count(tag, "table:number-rows-repeated")?;
+                if is_hidden() {
+                    self.hidden.rows.add(self.position.0, self.row_repeats);
+                }
+            }
+            "table:table-cell" => self.cell = Some(Cell::of(tag, is_hiding("table:style-name"))?),
             "table:covered-table-cell" => {
                 let repeats = count(tag, "table:number-columns-repeated")?;
                 self.position.1 = self.position.1.saturating_add(repeats);
@@ -149,7 +179,9 @@ impl Content {
             "table:table-row" => {
                 self.position = (self.position.0.saturating_add(self.row_repeats), 0);
             }
-            "table:table" => sheets.end_sheet(&self.sheet_name)?,
+            "table:table" => {
+                sheets.end_sheet(&self.sheet_name, std::mem::take(&mut self.hidden))?;
+            }
             _ => {}
         }
         Ok(())
@@ -166,7 +198,11 @@ impl Content {
         // The first cell outside a sheet is refused, so no sum overflows.
         for row in (0..self.row_repeats).map(|offset| first_row + offset) {
             for column in (0..cell.repeats).map(|offset| first_column + offset) {
-                sheets.set((row, column), text)?;
+                sheets.set((row, column), &text)?;
+                let of_column = self.columns.get(self.columns.partition_point(|it| it.0 <= column));
+                if cell.is_struck.unwrap_or(of_column.is_some_and(|it| it.1)) {
+                    sheets.strike((row, column));
+                }
                 if cell.spanned != (1, 1) {
                     let last_row = row.saturating_add(cell.spanned.0 - 1);
                     let last_column = column.saturating_add(cell.spanned.1 - 1);
@@ -194,7 +230,7 @@ impl Content {
 }
 
 impl Cell {
-    fn of(tag: &BytesStart<'_>) -> Result<Self, Refusal> {
+    fn of(tag: &BytesStart<'_>, is_struck: Option<bool>) -> Result<Self, Refusal> {
         let get = |name: &str| attribute(tag, name);
         let number = || get("office:value")?.trim().parse::<f64>().ok();
         let kind = get("office:value-type");
@@ -219,6 +255,8 @@ impl Cell {
             shown: None,
             is_in_paragraph: false,
             is_date: kind.as_deref() == Some("date"),
+            is_number: matches!(kind.as_deref(), Some("float" | "currency")),
+            is_struck,
             needs_value: kind.as_deref() != Some("string") && get("table:formula").is_some(),
             repeats: count(tag, "table:number-columns-repeated")?,
             spanned: (
@@ -228,15 +266,26 @@ impl Cell {
         })
     }
 
-    fn text(&self) -> &str {
-        match (&self.value, &self.shown) {
+    fn text(&self) -> Cow<'_, str> {
+        Cow::Borrowed(match (&self.value, &self.shown) {
+            (Some(number), Some(shown)) if self.is_number => return as_shown(number, shown),
             (Some(date), Some(shown)) if self.is_date && shows_no_first_day(shown) => {
                 date.strip_suffix("-01").unwrap_or(date)
             }
             (Some(text), _) | (None, Some(text)) => text,
             (None, None) if self.needs_value => UNCALCULATED,
             (None, None) => "",
-        }
+        })
+    }
+}
+
+/// A number, perhaps with its currency, and what its format adds to its meaning.
+fn as_shown<'a>(number: &'a str, shown: &str) -> Cow<'a, str> {
+    match currency_in(shown) {
+        _ if number.starts_with('0') && !shown.contains(char::is_numeric) => UNSEEN_ZERO.into(),
+        _ if shown.trim_start().starts_with('+') => format!("+{number}").into(),
+        Some(sign) if !number.contains(' ') => format!("{number} {sign}").into(),
+        _ => number.into(),
     }
 }
 

@@ -8,8 +8,10 @@ use std::ops::Range;
 
 use calamine::Dimensions;
 use holdfast_api_types::ari::Refusal;
+use holdfast_api_types::ari::format::csv::{HIDDEN_MARK, UNSEEN_ZERO};
 use holdfast_api_types::typed::is_date;
 
+use super::hidden::Hidden;
 use super::refusals::Limit;
 use crate::limits::{
     MERGED_RANGES_MAX, PADDED_COLUMNS_MAX, SHEET_COLUMNS_MAX, SHEET_NAME_CHARS_MAX, SHEET_ROWS_MAX,
@@ -24,6 +26,8 @@ pub struct Sheets {
     /// Where in `values` the cells of the current sheet are.
     cells: BTreeMap<Position, Range<u32>>,
     values: String,
+    /// Where in `values` those begin that are struck through.
+    struck: BTreeSet<u32>,
     merged: Vec<Dimensions>,
     cell_count: usize,
     value_bytes: usize,
@@ -47,6 +51,11 @@ impl Sheets {
         Ok(())
     }
 
+    /// Marks a cell that was set as struck through.
+    pub fn strike(&mut self, position: Position) {
+        self.struck.extend(self.cells.get(&position).map(|span| span.start));
+    }
+
     pub fn merge(&mut self, first: Position, last: Position) -> Result<(), Refusal> {
         Limit::Structure(MERGED_RANGES_MAX).add(&mut self.merged_count, 1)?;
         self.merged.push(Dimensions::new(first, last));
@@ -54,7 +63,9 @@ impl Sheets {
     }
 
     /// Writes the cells that were set since the last sheet.
-    pub fn end_sheet(&mut self, name: &str) -> Result<(), Refusal> {
+    pub fn end_sheet(&mut self, name: &str, hidden: Hidden) -> Result<(), Refusal> {
+        let zero = if hidden.zeros { UNSEEN_ZERO } else { "0" };
+        let is_hidden = hidden.into_test();
         self.fill_merged()?;
         let name: String = name.chars().take(SHEET_NAME_CHARS_MAX).collect();
         self.text.extend(format!("\x0C{}\n", name.replace(char::is_control, " ")).bytes());
@@ -66,7 +77,13 @@ impl Sheets {
         while let Some(((row, column), span)) = cells.next() {
             repeat(&mut self.text, b'\n', row - at.0);
             repeat(&mut self.text, b',', column - at.1);
-            push_field(&mut self.text, &self.values[span.start as usize..span.end as usize]);
+            let value = &self.values[span.start as usize..span.end as usize];
+            let value = if value == "0" { zero } else { value };
+            if is_hidden((row, column)) || self.struck.contains(&span.start) {
+                push_field(&mut self.text, &format!("{HIDDEN_MARK}{value}"));
+            } else {
+                push_field(&mut self.text, value);
+            }
             at = (row, column);
             if cells.peek().is_none_or(|((next_row, _), _)| *next_row > row) {
                 repeat(&mut self.text, b',', padded.saturating_sub(column));
@@ -76,6 +93,7 @@ impl Sheets {
             Limit::Text.check(self.text.len())?;
         }
         self.values.clear();
+        self.struck.clear();
         Ok(())
     }
 

@@ -2,9 +2,11 @@
 
 mod hostile;
 mod round_trip;
+mod unseen;
 
 use std::io::{Cursor, Write};
 
+use holdfast_api_types::ari::format::csv::UNSEEN_ZERO;
 use rust_xlsxwriter::{Format, Formula, Workbook, Worksheet};
 use zip::write::SimpleFileOptions;
 use zip::{CompressionMethod, ZipWriter};
@@ -81,6 +83,16 @@ fn a_number_keeps_the_meaning_that_its_format_gives_it() {
         (15.0, "0\"%\"", "15"),
         (40.0, "[$€-407]#,##0", "40 €"),
         (40.0, "[$-409]#,##0", "40"),
+        (40.0, "[$CNY] #,##0", "40 CNY"),
+        (40.0, "#,##0\"元\"", "40 元"),
+        (40.0, "\\R\\M\\ 0", "40 RM"),
+        (40.0, "0\" บาท/คืน\"", "40 บาท"),
+        (40.0, "\"USD $\"0", "40 USD"),
+        (40.0, "0\" per person\"", "40 per person"),
+        (40.0, "+#,##0;-#,##0", "+40"),
+        (0.0, "#,##0;(#,##0)", "0"),
+        (0.0, "_-* #,##0_-;-* #,##0_-;_-* \"-\"??_-;_-@_-", UNSEEN_ZERO),
+        (0.0, "#,###", UNSEEN_ZERO),
         (46_479.0, "d/m/yyyy", "2027-04-02"),
         (46_479.0, "[$-107041E]d mmm yyyy", "2027-04-02"),
         (244_806.0, "d/m/yyyy", "2570-04-02"),

@@ -6,80 +6,26 @@
 use std::borrow::Cow;
 
 use calamine::Data;
+use holdfast_api_types::ari::format::csv::UNSEEN_ZERO;
 use jiff::Span;
 use jiff::civil::{Date, date};
+
+use super::style::{Meaning, Style};
 
 /// Stands for a formula whose value was never computed, as `#REF!` stands for a broken one.
 pub const UNCALCULATED: &str = "#UNCALCULATED!";
 
 const SECONDS_PER_DAY: i64 = 86_400;
 
-/// Codes come first, so that `USD $` is not just some dollar.
-const CURRENCIES: [&str; 10] = ["THB", "USD", "EUR", "GBP", "JPY", "฿", "€", "£", "¥", "$"];
-
-/// What a format says about a number, beyond the dates that calamine recognises.
-#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
-pub enum Meaning {
-    #[default]
-    Plain,
-    Percent,
-    Money(&'static str),
-    Date,
-    /// A date that is shown without its day.
-    Month,
-}
-
-impl Meaning {
-    /// Of a number format; built-in ones have no code. Those from 59 to 81 are Thai Excel's.
-    pub fn of_format(id: u32, code: &str) -> Self {
-        if code.is_empty() || code == "General" {
-            return match id {
-                9 | 10 | 67 | 68 => Self::Percent,
-                17 | 74 => Self::Month,
-                71..=81 => Self::Date,
-                _ => Self::Plain,
-            };
-        }
-        let symbols = symbols(code);
-        // `[$€-407]` is a currency, and `[$-409]` only a locale.
-        let signs = code.replace("[$", "[");
-        // These built-in formats show the currency of whichever computer opens the file.
-        let is_local = matches!(id, 5..=8 | 42 | 44);
-        if symbols.contains('%') {
-            Self::Percent
-        } else if symbols.contains('m') && symbols.contains(['y', 'b']) && !symbols.contains('d') {
-            Self::Month
-        } else {
-            let sign = CURRENCIES.into_iter().find(|sign| !is_local && signs.contains(sign));
-            sign.map_or(Self::Plain, Self::Money)
-        }
-    }
-}
-
-/// A format's code in lower case, without its literal text and what it has in brackets.
-fn symbols(code: &str) -> String {
-    let mut symbols = String::new();
-    let mut characters = code.chars();
-    while let Some(character) = characters.next() {
-        let _skipped = match character {
-            '"' => characters.find(|it| *it == '"'),
-            '[' => characters.find(|it| *it == ']'),
-            '\\' | '_' | '*' => characters.next(),
-            _ => {
-                symbols.push(character.to_ascii_lowercase());
-                None
-            }
-        };
-    }
-    symbols
-}
-
 /// The text of a cell of Excel. Dates count from 1900, or from 1904 as on old Macs.
-pub fn text(data: &Data, meaning: Meaning, is_1904: bool) -> Cow<'_, str> {
+pub fn text<'a>(data: &'a Data, style: &Style, is_1904: bool) -> Cow<'a, str> {
+    let meaning = &style.meaning;
     let numeric = |value: f64| match meaning {
-        Meaning::Plain => number(value),
+        _ if value == 0.0 && style.hides_zero => UNSEEN_ZERO.to_owned(),
+        Meaning::Signed if value >= 0.0 => format!("+{}", number(value)),
+        Meaning::Plain | Meaning::Signed => number(value),
         Meaning::Percent => percent(value),
-        Meaning::Money(sign) => format!("{} {sign}", number(value)),
+        Meaning::Unit(sign) => format!("{} {sign}", number(value)),
         Meaning::Date | Meaning::Month => serial(value, meaning, is_1904),
     };
     match data {
@@ -115,7 +61,7 @@ pub fn percent(value: f64) -> String {
 }
 
 /// A number of days as a date, or as a time if it is less than one.
-fn serial(value: f64, meaning: Meaning, is_1904: bool) -> String {
+fn serial(value: f64, meaning: &Meaning, is_1904: bool) -> String {
     let seconds = (value * SECONDS_PER_DAY as f64).round() as i64;
     let days = seconds / SECONDS_PER_DAY;
     let time = time(seconds % SECONDS_PER_DAY);
@@ -125,7 +71,7 @@ fn serial(value: f64, meaning: Meaning, is_1904: bool) -> String {
         _ if seconds < 0 => "#NUM!".to_owned(),
         _ if days == 0 => time,
         Ok(day) if seconds % SECONDS_PER_DAY != 0 => format!("{day} {time}"),
-        Ok(day) if meaning == Meaning::Month && day.day() == 1 => {
+        Ok(day) if *meaning == Meaning::Month && day.day() == 1 => {
             format!("{}-{:02}", day.year(), day.month())
         }
         Ok(day) => day.to_string(),

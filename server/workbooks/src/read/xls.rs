@@ -13,12 +13,13 @@ use holdfast_api_types::ari::Refusal;
 
 use super::refusals::{Limit, damaged, encrypted, unsupported};
 use super::sheets::Sheets;
+use super::style::Style;
 use super::value::{self, UNCALCULATED};
 use crate::limits::WORKBOOK_CELLS_MAX;
 
 pub fn read(bytes: &[u8], sheets: &mut Sheets) -> Result<(), Refusal> {
     let mut stream = workbook_stream(bytes)?;
-    let notes = records::check(&mut stream)?;
+    let (styles, notes) = records::check(&mut stream)?;
     let file = compound_file(&stream).map_err(|_| damaged())?;
     drop(stream);
     let mut options = XlsOptions::default();
@@ -31,6 +32,7 @@ pub fn read(bytes: &[u8], sheets: &mut Sheets) -> Result<(), Refusal> {
     })?;
     let is_1904 = workbook.has_1904_epoch();
     let listed = workbook.sheets_metadata().to_vec();
+    let plain = Style::default();
     for (sheet, notes) in listed.into_iter().zip(notes) {
         if sheet.typ != SheetType::WorkSheet || sheet.visible != SheetVisible::Visible {
             continue;
@@ -39,8 +41,11 @@ pub fn read(bytes: &[u8], sheets: &mut Sheets) -> Result<(), Refusal> {
         let (first_row, first_column) = range.start().unwrap_or_default();
         for (row, column, data) in range.used_cells() {
             let position = (first_row + row as u32, first_column + column as u32);
-            let meaning = notes.meanings.get(&position).copied().unwrap_or_default();
-            sheets.set(position, &value::text(data, meaning, is_1904))?;
+            let style = notes.styles.get(&position).map_or(&plain, |style| &styles[*style]);
+            sheets.set(position, &value::text(data, style, is_1904))?;
+            if style.is_struck {
+                sheets.strike(position);
+            }
         }
         for position in notes.uncalculated {
             sheets.set(position, UNCALCULATED)?;
@@ -48,7 +53,7 @@ pub fn read(bytes: &[u8], sheets: &mut Sheets) -> Result<(), Refusal> {
         for range in workbook.merge_cells_by_sheet_name(&sheet.name).map_err(|_| damaged())? {
             sheets.merge(range.start, range.end)?;
         }
-        sheets.end_sheet(&sheet.name)?;
+        sheets.end_sheet(&sheet.name, notes.hidden)?;
     }
     Ok(())
 }

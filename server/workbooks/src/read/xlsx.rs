@@ -3,17 +3,21 @@
 //! calamine keeps the strings and styles of a workbook, and follows the file's own references to
 //! find its parts. **Invariant:** everything that it would keep was counted before, in every part.
 
+mod view;
+
 use std::collections::HashMap;
 use std::io::{self, Cursor, Read, Seek, SeekFrom};
 
-use calamine::{Data, DataRef, Reader, SheetType, SheetVisible, Style, Xlsx};
+use calamine::{Data, DataRef, Reader, SheetType, SheetVisible, Xlsx};
 use holdfast_api_types::ari::Refusal;
 use quick_xml::events::{BytesStart, Event};
 
+use self::view::Views;
 use super::archive::{Archive, attribute, walk};
 use super::refusals::{Limit, damaged};
 use super::sheets::Sheets;
-use super::value::{self, Meaning, UNCALCULATED};
+use super::style::Style;
+use super::value::{self, UNCALCULATED};
 use crate::limits::{
     DEFINITIONS_MAX, MERGED_RANGES_MAX, READS_OF_A_PLACE_MAX, RELATIONSHIP_TAG_BYTES_MAX,
     STYLE_TAG_BYTES_MAX,
@@ -21,12 +25,18 @@ use crate::limits::{
 
 pub fn read(bytes: &[u8], archive: &mut Archive<'_>, sheets: &mut Sheets) -> Result<(), Refusal> {
     let mut census = Census::default();
+    let mut views = Views::default();
     for index in 0..archive.len() {
         census.text_depth = 0;
+        let part = archive.by_index(index).map_err(|_| damaged())?;
+        let name = String::from_utf8_lossy(part.name_raw()).into_owned();
         // Where a part stops being XML, as a picture does, calamine would stop too.
-        walk(archive.by_index(index).map_err(|_| damaged())?, |event, size| {
-            census.count(event, size)
+        walk(part, |event, size| {
+            census.count(event, size)?;
+            views.visit(event);
+            Ok(())
         })?;
+        views.end_part(&name);
     }
     let file = Metered { file: Cursor::new(bytes), reads: HashMap::new() };
     let mut workbook = Xlsx::new(file).map_err(|_| damaged())?;
@@ -35,19 +45,23 @@ pub fn read(bytes: &[u8], archive: &mut Archive<'_>, sheets: &mut Sheets) -> Res
     if listed.is_empty() {
         return Err(damaged());
     }
-    let mut meanings: Vec<Meaning> = Vec::new();
+    let mut styles: Vec<Style> = Vec::new();
+    let plain = Style::default();
     for sheet in listed {
         if sheet.typ != SheetType::WorkSheet || sheet.visible != SheetVisible::Visible {
             continue;
         }
         let mut cells = workbook.worksheet_cells_reader(&sheet.name).map_err(|_| damaged())?;
-        if meanings.is_empty() {
-            meanings.extend(cells.styles().iter().map(meaning));
+        if styles.is_empty() {
+            styles.extend(cells.styles().iter().map(style));
         }
         while let Some((cell, style)) = cells.next_cell_with_style_id().map_err(|_| damaged())? {
             let data = Data::from(cell.get_value().clone());
-            let meaning = meanings.get(style).copied().unwrap_or_default();
-            sheets.set(cell.get_position(), &value::text(&data, meaning, is_1904))?;
+            let style = styles.get(style).unwrap_or(&plain);
+            sheets.set(cell.get_position(), &value::text(&data, style, is_1904))?;
+            if style.is_struck {
+                sheets.strike(cell.get_position());
+            }
         }
         drop(cells);
         if census.has_formulas {
@@ -58,14 +72,16 @@ pub fn read(bytes: &[u8], archive: &mut Archive<'_>, sheets: &mut Sheets) -> Res
                 sheets.merge(range.start, range.end)?;
             }
         }
-        sheets.end_sheet(&sheet.name)?;
+        sheets.end_sheet(&sheet.name, views.take(&sheet.name))?;
     }
     Ok(())
 }
 
-fn meaning(style: &Style) -> Meaning {
-    let Some(format) = &style.number_format else { return Meaning::Plain };
-    Meaning::of_format(format.format_id.unwrap_or(0), &format.format_code)
+fn style(style: &calamine::Style) -> Style {
+    let format = style.number_format.as_ref();
+    let of_format = format.map(|it| Style::of_format(it.format_id.unwrap_or(0), &it.format_code));
+    let is_struck = style.font.as_ref().is_some_and(|font| font.strikethrough);
+    Style { is_struck, ..of_format.unwrap_or_default() }
 }
 
 /// Libraries that cannot calculate store no value for a formula, or store 0 and ask the next

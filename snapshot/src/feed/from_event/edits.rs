@@ -13,11 +13,14 @@ const ALLOTMENT: Reading<Cell> = (Term::Allotment, |cell| Setting::Number(cell.a
 const PRICE: Reading<RateWord> =
     (Term::Price, |word| word.price().map_or(Setting::Unset, Setting::Price));
 
-const OF_CELL: [Reading<Cell>; 4] = [
+const OF_CELL: [Reading<Cell>; 7] = [
     ALLOTMENT,
     (Term::Overbook, |cell| Setting::Number(cell.overbook())),
     (Term::RoomTypeClosed, |cell| Setting::Flag(cell.room_type_closed())),
     (Term::HotelClosed, |cell| Setting::Flag(cell.hotel_closed())),
+    (Term::Blocked, |cell| Setting::Number(cell.blocked())),
+    (Term::Held, |cell| Setting::Number(cell.held())),
+    (Term::Sold, |cell| Setting::Number(cell.sold())),
 ];
 
 const OF_RATE: [Reading<RateWord>; 8] = [
@@ -64,6 +67,9 @@ pub fn of(runs: &[Run]) -> Vec<Edit> {
             Replaced::Cell(cells) => compare(OF_CELL, cells, add),
             Replaced::OutOfOrder([before, after]) => {
                 add(Term::OutOfOrder, Setting::Number(*before), Setting::Number(*after));
+            }
+            Replaced::Excess([before, after]) => {
+                add(Term::OutOfOrderExcess, Setting::Number(before.0), Setting::Number(after.0));
             }
             Replaced::Rate(words) => compare(OF_RATE, words, add),
             Replaced::Rules(rules) => compare(OF_RULES, rules, add),

@@ -54,8 +54,8 @@ impl Field for Values {
     }
 }
 
-/// A field of a night that partners write.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+/// A field of a night.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Hash)]
 pub enum Term {
     /// Some of these nights changed too, but the write had too many different values to list.
     Unlisted,
@@ -78,6 +78,11 @@ pub enum Term {
     OccupancyPrices,
     /// `Allotment` is without these rooms.
     OutOfOrder,
+    /// Rooms out of order beyond all rooms. This and the following exist from rules 3 on.
+    OutOfOrderExcess,
+    Blocked,
+    Held,
+    Sold,
 }
 
 choices!(Term {
@@ -99,6 +104,10 @@ choices!(Term {
     CutOff = 15, "cut_off";
     OccupancyPrices = 16, "occupancy_prices";
     OutOfOrder = 17, "out_of_order";
+    OutOfOrderExcess = 18, "out_of_order_excess";
+    Blocked = 19, "blocked";
+    Held = 20, "held";
+    Sold = 21, "sold";
 });
 
 impl Term {

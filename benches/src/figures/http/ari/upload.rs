@@ -17,7 +17,7 @@ use crate::world::World;
 
 const CHUNK_BYTES: usize = 256 * 1024;
 /// The summary is within this many last bytes of a reply.
-const TAIL_BYTES: usize = 1_024;
+const TAIL_BYTES: usize = 8 * 1_024;
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum Form {

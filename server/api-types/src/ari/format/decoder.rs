@@ -9,7 +9,7 @@ use bytes::Bytes;
 
 use crate::ari::format::charset::not_utf8;
 use crate::ari::format::choices::{Choices, Context};
-use crate::ari::format::csv::{Column, Header, Reading, Scanned, Scanner, Table};
+use crate::ari::format::csv::{Column, Doubt, Header, Part, Reading, Scanned, Scanner, Table};
 use crate::ari::format::json;
 use crate::ari::format::names::check_not_widened;
 use crate::ari::format::options::{Format, Numbering, Options};
@@ -17,6 +17,7 @@ use crate::ari::format::source::{Ending, Flow, partial_line};
 use crate::ari::format::split::Piece;
 use crate::ari::format::survey::Surveyed;
 use crate::ari::{Line, Refusal};
+use crate::import::LineError;
 
 /// Reads one stream or file. Call [`Decoder::step`] until it says [`Step::End`] or
 /// [`Step::Broken`].
@@ -27,8 +28,8 @@ pub struct Decoder {
     header: Option<Arc<Header>>,
     /// Whether the last header has a row below it.
     has_rows: bool,
-    /// In a grid: the cell of the current row that makes the next line.
-    next_cell: Option<usize>,
+    /// The next line of the current row.
+    next_part: Option<Part>,
     /// Why the rest is refused, and the row to report it for, until that is done.
     refused: Option<(Option<u64>, Refusal)>,
 }
@@ -80,7 +81,7 @@ impl Decoder {
             scanner: Box::new(Scanner::new(reading)),
             header: None,
             has_rows: false,
-            next_cell: None,
+            next_part: None,
             refused: refused.map(|(row, refusal)| (Some(row), refusal)),
         }
     }
@@ -104,6 +105,13 @@ impl Decoder {
         self.header.as_ref()
     }
 
+    /// What was read and not used. At the end of a stream it is too late to ask about it.
+    pub fn warnings(&self) -> Vec<LineError> {
+        let doubts = self.scanner.reading.doubts.iter();
+        let is_listed = |it: &&Doubt| !it.is_question() || self.refused.is_none();
+        doubts.filter(is_listed).map(Doubt::as_warning).collect()
+    }
+
     pub fn step(&mut self) -> Step<'_> {
         if self.options.format != Format::Csv {
             return match self.scanner.records.source.step() {
@@ -111,7 +119,7 @@ impl Decoder {
                 other => without_line(other),
             };
         }
-        while self.refused.is_none() && self.next_cell.is_none() {
+        while self.refused.is_none() && self.next_part.is_none() {
             match self.scanner.step() {
                 Flow::Found(Scanned::Row) => return self.first_line_of_row(),
                 Flow::Found(Scanned::Header(table)) => self.add_table(table),
@@ -150,7 +158,12 @@ impl Decoder {
 
     /// Without a survey, a header is judged by itself. One without rows was only a title.
     fn add_table(&mut self, table: Arc<Table>) {
-        let fault = || table.first_unknown().or_else(|| table.fault.clone());
+        let fault = || {
+            table
+                .first_unknown()
+                .or_else(|| table.missing(&self.scanner.reading.caption.scope))
+                .or_else(|| table.fault.clone())
+        };
         if !self.scanner.reading.has_survey
             && let Some(mut refusal) = fault()
         {
@@ -166,26 +179,42 @@ impl Decoder {
 
     fn first_line_of_row(&mut self) -> Step<'_> {
         self.has_rows = true;
-        let Some((row, _)) = self.scanner.row() else { return Step::Pause };
-        if row.table.across.is_some() && row.fault.is_none() {
-            self.next_cell = row.next_cell(0);
-            // Values beside the grid's cells need a line to go with.
-            let is_value = |at: usize| row.table.roles.get(at).is_some_and(|it| it.is_value());
-            if self.next_cell.is_none() && !row.filled().any(is_value) {
-                return Step::Pause;
-            }
+        let Some((row, reading)) = self.scanner.row() else { return Step::Pause };
+        // Each row of a stream answers for its currency.
+        let is_open = |it: &&Doubt| {
+            it.is_question()
+                && (it.refusal.code != "currency.mismatch" || reading.caption.currency.is_none())
+        };
+        if let Some(doubt) = reading.doubts.iter().find(is_open).filter(|_| !reading.has_survey) {
+            self.refused = Some((Some(doubt.row), doubt.refusal.clone()));
+            return Step::Pause;
         }
+        // Values beside the grid's cells need a line to go with.
+        let part = row.first_part();
+        let is_value = |at: usize| row.table.roles.get(at).is_some_and(|it| it.is_value());
+        if row.table.is_grid()
+            && row.fault.is_none()
+            && part.cell.is_none()
+            && !row.filled().any(is_value)
+        {
+            return Step::Pause;
+        }
+        self.next_part = Some(part);
         self.table_line()
     }
 
     fn table_line(&mut self) -> Step<'_> {
-        let cell = self.next_cell.take();
+        let mut part = self.next_part.take().unwrap_or_default();
         let Some((row, reading)) = self.scanner.row() else { return Step::Pause };
-        self.next_cell = cell.and_then(|at| row.next_cell(at + 1));
         let has_seq = self.header.as_ref().is_some_and(|header| header.has_seq());
         let number = row.number;
         let mut line = Line::default();
-        let read = row.read(cell, reading, &mut line);
+        let read = row.read(&mut part, reading, &mut line);
+        self.next_part = row.part_after(part);
+        // A short season may have no weekend.
+        if read.is_ok() && part.cell.is_some() && has_no_night(&line) {
+            return Step::Pause;
+        }
         line.seq = line.seq.filter(|_| has_seq);
         if let Err(refusal) = read.and_then(|()| complete(&self.options, has_seq, &mut line)) {
             let seq = row.field(Column::Seq).parse().ok();
@@ -193,6 +222,13 @@ impl Decoder {
         }
         Step::Line(Parsed { number, seq: line.seq, line: Ok(line) })
     }
+}
+
+fn has_no_night(line: &Line<'_>) -> bool {
+    line.days.as_ref().is_some_and(|days| !days.is_empty())
+        && line.nights().is_ok_and(|(from, to, days)| {
+            from <= to && !from.until(to.plus(1)).any(|it| days.contains(it))
+        })
 }
 
 fn without_line<T>(flow: Flow<T>) -> Step<'static> {

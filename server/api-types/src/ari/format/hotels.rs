@@ -11,7 +11,7 @@ use holdfast_engine::ids::{HotelId, PartnerId};
 
 use self::directory::spellings;
 pub use self::directory::{Directory, RatePlanEntry, RoomTypeEntry, name_key};
-pub(crate) use self::directory::{Index, is_id};
+pub(crate) use self::directory::{Index, Named, is_id};
 
 /// Gives the hotel's own codes, by the ids of its room types and rate plans as text.
 pub type Codes = Arc<dyn Fn(&Hotel) -> HashMap<String, String> + Send + Sync>;

@@ -57,3 +57,39 @@ pub const TURN_BYTES: usize = 32 * 1024;
 
 /// Characters of a heading or a cell that a refusal or a survey repeats.
 pub const COLUMN_NAME_CHARS_MAX: usize = 64;
+
+/// The factor by which a write raises or lowers a price without a warning.
+pub const PRICE_FACTOR_MAX: i64 = 3;
+
+/// Warnings that a stream or a job lists.
+pub const WARNINGS_LISTED_MAX: usize = 20;
+
+/// Questions that a survey lists.
+pub const QUESTIONS_LISTED_MAX: usize = 20;
+
+/// Rows that make one header.
+pub const HEADER_ROWS_MAX: usize = 4;
+
+/// Labels whose meaning is kept, because most are repeated in many rows.
+pub const LABELS_KEPT_MAX: usize = 1_024;
+
+/// The last prices of each rate plan that a surcharge or another party's price can refer to.
+pub const PRICES_KEPT_MAX: usize = 4_096;
+
+/// Values that a survey compares for overlaps: as many as a workbook has cells.
+pub const OVERLAPS_CHECKED_MAX: usize = 2_000_000;
+
+/// The same in text whose headings are the names of the fields, which programs write.
+pub const OVERLAPS_CHECKED_OF_PROGRAMS: usize = 2_000;
+
+/// Bytes of the cells that a survey shows.
+pub const PREVIEW_BYTES_MAX: usize = 12 * 1024;
+
+/// Columns that it shows.
+pub const PREVIEW_COLUMNS_MAX: usize = 14;
+
+/// Consecutive rows of values that it shows.
+pub const PREVIEW_RUN_MAX: usize = 6;
+
+/// Titles that a survey keeps to tell overlapping rows apart.
+pub const OVERLAP_TITLES_MAX: usize = 20_000;

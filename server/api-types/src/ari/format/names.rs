@@ -4,18 +4,19 @@
 
 mod written;
 
+use std::collections::HashMap;
 use std::sync::Arc;
 
 use holdfast_engine::Reader;
 use holdfast_engine::ari::{self, LineRefusal, Target};
 use holdfast_engine::catalogue::{Hotel, RoomType};
 use holdfast_engine::ids::{HotelId, PartnerId, RatePlanIx};
-use holdfast_engine::money::Currency;
+use holdfast_engine::money::{Amount, Currency};
 
 use self::written::WrittenNames;
 pub(crate) use self::written::check_not_widened;
 use crate::ari::format::decoder::Parsed;
-use crate::ari::{Line, Refusal};
+use crate::ari::{Line, PriceChange, Refusal};
 use crate::message;
 
 /// What a partner's lines may name.
@@ -27,6 +28,8 @@ pub struct Names {
     /// The next line most likely has the same ids.
     last: Option<Last>,
     written: WrittenNames,
+    /// The last price that each plan got for a night that had none.
+    first_prices: HashMap<RatePlanIx, Amount>,
 }
 
 /// What ids, and the names beside them, meant at a log index.
@@ -61,12 +64,20 @@ pub struct Resolved {
     pub currency: Currency,
     /// The nights that it writes, in all calendars.
     pub nights: u32,
+    pub suspect: Option<PriceChange>,
 }
 
 impl Names {
     /// `hotel` is the only hotel that lines may write; `None` for all of the partner's.
     pub fn new(reader: Reader, partner: PartnerId, hotel: Option<HotelId>) -> Self {
-        Self { reader, partner, hotel, last: None, written: WrittenNames::default() }
+        Self {
+            reader,
+            partner,
+            hotel,
+            last: None,
+            written: WrittenNames::default(),
+            first_prices: HashMap::new(),
+        }
     }
 
     /// Resolves a line against this node's current catalogue.
@@ -87,7 +98,26 @@ impl Names {
         let change = line.change()?;
         let on_conflict = line.on_conflict.unwrap_or_default().into();
         let line = ari::Line { seq, target, rate_plan, from, to, days, change, on_conflict };
-        Ok(Resolved { line, currency, nights: self.reader.nights_written(&line) })
+        Ok(Resolved {
+            line,
+            currency,
+            nights: self.reader.nights_written(&line),
+            suspect: self.suspect(&line),
+        })
+    }
+
+    /// In an empty calendar, a price is compared with the one before it.
+    fn suspect(&mut self, line: &ari::Line) -> Option<PriceChange> {
+        let plan = line.rate_plan?;
+        let mut is_first = false;
+        let suspect = PriceChange::first_suspect(&self.reader, line, || {
+            is_first = true;
+            self.first_prices.get(&plan).copied()
+        });
+        if is_first && suspect.is_none() {
+            self.first_prices.extend(line.change.price.map(|price| (plan, price)));
+        }
+        suspect
     }
 
     fn find(&mut self, line: &Line<'_>) -> Result<ResolvedNames, Refusal> {

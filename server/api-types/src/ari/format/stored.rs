@@ -6,11 +6,12 @@ use std::sync::Arc;
 
 use holdfast_engine::catalogue::{Hotel, RatePlan, RoomType};
 use holdfast_engine::ids::RoomTypeIx;
-use holdfast_engine::inventory::Cell;
+use holdfast_engine::inventory::{Cell, Given};
 use holdfast_engine::rates::{Dated, DatedRules, RateWord};
 use holdfast_engine::{Night, Reader};
 
 use crate::ari::{Clear, Line, OccupancyPrice};
+use crate::calendar::past::{CalendarCopy, RowCopy};
 use crate::check::minute_text;
 
 /// Hotels, or one room type of them, on the nights `from..=to`.
@@ -20,6 +21,8 @@ pub struct Selection {
     pub room_type: Option<RoomTypeIx>,
     pub from: Night,
     pub to: Night,
+    /// The same hotels and nights at an earlier moment, if that was selected.
+    pub past: Option<Vec<CalendarCopy>>,
 }
 
 /// The selected nights of a rate plan; without one, of a room type; without either, of a hotel.
@@ -28,6 +31,7 @@ pub struct Calendar<'a> {
     pub(crate) hotel: &'a Hotel,
     pub(crate) room_type: Option<Arc<RoomType>>,
     pub(crate) rate_plan: Option<Arc<RatePlan>>,
+    past: Option<&'a RowCopy>,
 }
 
 /// The first and last night of a run.
@@ -36,12 +40,35 @@ pub(crate) type Nights = (Night, Night);
 impl Selection {
     /// By hotel: its closures, then each room type followed by its rate plans.
     pub fn calendars(&self) -> Box<dyn Iterator<Item = Calendar<'_>> + Send + '_> {
-        Box::new(self.hotels.iter().flat_map(|hotel| self.calendars_of(hotel)))
+        match &self.past {
+            Some(past) => Box::new(past.iter().flat_map(|copy| self.calendars_in(copy))),
+            None => Box::new(self.hotels.iter().flat_map(|hotel| self.calendars_of(hotel))),
+        }
+    }
+
+    fn calendars_in<'a>(&'a self, copy: &'a CalendarCopy) -> Vec<Calendar<'a>> {
+        let calendar = |row: &'a RowCopy| Calendar {
+            selection: self,
+            hotel: &copy.hotel,
+            room_type: Some(Arc::clone(&row.room_type)),
+            rate_plan: row.rate_plan.clone(),
+            past: Some(row),
+        };
+        let closures = copy.rows.first().filter(|_| self.room_type.is_none());
+        let closures = closures.map(|row| Calendar { room_type: None, ..calendar(row) });
+        let rows = copy.existing().map(|(_, row)| row);
+        let rows = rows.filter(|row| self.room_type.is_none_or(|it| it == row.room_type.ix));
+        closures.into_iter().chain(rows.map(calendar)).collect()
     }
 
     fn calendars_of<'a>(&'a self, hotel: &'a Hotel) -> Vec<Calendar<'a>> {
-        let calendar =
-            |room_type, rate_plan| Calendar { selection: self, hotel, room_type, rate_plan };
+        let calendar = |room_type, rate_plan| Calendar {
+            selection: self,
+            hotel,
+            room_type,
+            rate_plan,
+            past: None,
+        };
         let mut found = Vec::from_iter(self.room_type.is_none().then(|| calendar(None, None)));
         let selected =
             hotel.room_types.iter().filter(|ix| self.room_type.is_none_or(|it| it == **ix));
@@ -60,25 +87,20 @@ impl Calendar<'_> {
     /// Visits each run of equal nights, with its values as a line without ids and dates. Of a hotel
     /// it visits only closed nights.
     pub(crate) fn runs(&self, mut visit: impl FnMut(Nights, Line<'static>)) {
-        let Selection { ref reader, from, to, .. } = *self.selection;
         if let Some(plan) = &self.rate_plan {
-            let is_derived = plan.draft.derived_from.is_some();
-            let own = |night, word: RateWord| {
-                let rules = word.overlaid().then(|| Box::new(reader.dated_rules(plan.ix, night)));
+            let is_derived =
+                self.past.map_or(plan.draft.derived_from.is_some(), |it| it.is_derived);
+            let own = |(word, rules): (RateWord, _)| {
                 (if is_derived { word.without_price() } else { word }, rules)
             };
-            for (nights, (word, rules)) in runs(reader.rates(plan.ix, from, to), own) {
+            for (nights, (word, rules)) in runs(self.rates(plan), own) {
                 let mut line = rate_line(word, rules.as_deref().unwrap_or(&DatedRules::default()));
                 line.occupancy_prices.take_if(|_| is_derived);
                 visit(nights, line);
             }
         } else if let Some(room_type) = &self.room_type {
-            let cells = reader.cells(room_type.ix, from, to);
-            let withdrawn = reader.out_of_order(room_type.ix);
-            let own = |night, cell: Cell| {
-                (withdrawn.given(night, cell), cell.overbook(), cell.room_type_closed())
-            };
-            for (nights, (given, overbook, closed)) in runs(cells, own) {
+            let own = |(cell, given): (Cell, _)| (given, cell.overbook(), cell.room_type_closed());
+            for (nights, (given, overbook, closed)) in runs(self.rooms(room_type.ix), own) {
                 let line = Line {
                     allotment: Some(given.rooms.into()),
                     overbook: Some(overbook.into()),
@@ -89,21 +111,48 @@ impl Calendar<'_> {
                 visit(nights, line);
             }
         } else if let Some(any) = self.hotel.room_types.first() {
-            let all = runs(reader.cells(*any, from, to), |_, cell| cell.hotel_closed());
+            let all = runs(self.rooms(*any), |(cell, _)| cell.hotel_closed());
             for (nights, _) in all.filter(|(_, closed)| *closed) {
                 visit(nights, Line { closed: Some(true), ..Line::default() });
             }
         }
     }
+
+    fn rooms(&self, room_type: RoomTypeIx) -> Vec<(Night, (Cell, Given))> {
+        let Selection { ref reader, from, to, .. } = *self.selection;
+        if let Some(row) = self.past {
+            return from
+                .until(to.plus(1))
+                .zip(row.nights.iter().map(|it| (it.cell, it.given())))
+                .collect();
+        }
+        let cells = reader.cells(room_type, from, to).into_iter();
+        let withdrawn = reader.out_of_order(room_type);
+        cells.map(|(night, cell)| (night, (cell, withdrawn.given(night, cell)))).collect()
+    }
+
+    fn rates(&self, plan: &RatePlan) -> Vec<(Night, Rate)> {
+        let Selection { ref reader, from, to, .. } = *self.selection;
+        if let Some(row) = self.past {
+            return from
+                .until(to.plus(1))
+                .zip(row.nights.iter().map(|it| (it.word, it.rules.clone())))
+                .collect();
+        }
+        let rules = |night| Box::new(reader.dated_rules(plan.ix, night));
+        let words = reader.rates(plan.ix, from, to).into_iter();
+        words.map(|(night, word)| (night, (word, word.overlaid().then(|| rules(night))))).collect()
+    }
 }
+
+type Rate = (RateWord, Option<Box<DatedRules>>);
 
 /// Joins consecutive nights whose `values` are equal.
 fn runs<W, T: PartialEq>(
     nights: Vec<(Night, W)>,
-    values: impl Fn(Night, W) -> T,
+    values: impl Fn(W) -> T,
 ) -> impl Iterator<Item = (Nights, T)> {
-    let mut nights =
-        nights.into_iter().map(move |(night, it)| (night, values(night, it))).peekable();
+    let mut nights = nights.into_iter().map(move |(night, it)| (night, values(it))).peekable();
     std::iter::from_fn(move || {
         let (from, first) = nights.next()?;
         let equal = std::iter::from_fn(|| nights.next_if(|(_, next)| *next == first));

@@ -5,6 +5,7 @@
 
 mod columns;
 mod overlap;
+mod preview;
 
 use std::sync::Arc;
 
@@ -13,17 +14,18 @@ use holdfast_engine::money::iso4217;
 
 use self::columns::Columns;
 use self::overlap::Overlaps;
+use self::preview::Preview;
 use crate::ari::format::choices::{Choices, Context};
 use crate::ari::format::csv::{
-    Across, Column, Reading, Role, Row, Scanned, Scanner, Table, date_range, shortened,
+    Column, Doubt, HIDDEN, NUMBERS, REPEATED, Reading, Role, Row, Scanned, Scanner, Table, WEEKEND,
+    date_range, shortened,
 };
-use crate::ari::format::limits::{SHEETS_LISTED_MAX, SKIPPED_LISTED_MAX};
+use crate::ari::format::limits::{QUESTIONS_LISTED_MAX, SHEETS_LISTED_MAX, SKIPPED_LISTED_MAX};
 use crate::ari::format::options::{Format, Options};
 use crate::ari::format::source::Flow;
 use crate::ari::{PriceUnit, Refusal};
-use crate::import::{SheetView, SkippedRow, Understood};
-use crate::message;
-use crate::typed::{DateEvidence, MarkEvidence};
+use crate::import::{Question, SheetView, SkippedRow, Understood};
+use crate::typed::{self, DateEvidence, MarkEvidence, Period};
 
 /// Checks a file's size and compression. Of a table it also settles the encoding, the order of
 /// dates, the decimal mark, and what the columns mean.
@@ -43,6 +45,8 @@ struct Evidence {
     marks: MarkEvidence,
     columns: Columns,
     overlaps: Overlaps,
+    preview: Preview,
+    has_signs: bool,
 }
 
 #[derive(Debug)]
@@ -98,7 +102,18 @@ impl Survey {
         let candidate = self.scanner.candidate.as_ref().map(|(table, _)| table.separator);
         let separator = records.shape.map(|(separator, _)| separator).or(candidate);
         let is_text = !options.is_workbook;
+        let Reading { doubts, answered, .. } = &self.scanner.reading;
+        let (questions, warnings): (Vec<_>, Vec<_>) =
+            doubts.iter().partition(|it| it.is_question());
+        let answered =
+            answered.iter().filter(|(it, _)| questions.iter().all(|open| open.subject != **it));
+        let answered = answered
+            .take(QUESTIONS_LISTED_MAX)
+            .map(|(subject, answer)| as_answered(subject, answer));
         Understood {
+            questions: questions.iter().map(|it| it.as_question()).chain(answered).collect(),
+            warnings: warnings.iter().map(|it| it.as_warning()).collect(),
+            preview: self.evidence.preview.rows.clone(),
             charset: is_text.then_some(charset),
             separator: separator.filter(|_| is_text).map(|it| char::from(it).to_string()),
             dates: self.evidence.dates.settle(options.dates).unwrap_or(options.dates),
@@ -121,6 +136,9 @@ impl Survey {
                     Flow::End(end) => Flow::End(end),
                 }
             };
+            if let Flow::Found(scanned) = &flow {
+                self.evidence.preview.note(scanned, &mut self.scanner);
+            }
             match flow {
                 Flow::Found(Scanned::Row) => self.note_row(),
                 Flow::Found(Scanned::Skipped) => self.note_skipped(),
@@ -155,19 +173,6 @@ impl Survey {
                 text: shortened(text),
             });
         }
-        // A footer such as "All prices are in USD" comes too late for the rows above it.
-        if let Some((row, reading)) = self.scanner.row()
-            && row.table.unit.is_some()
-            && row.table.position(Column::Currency).is_none()
-            && let Some(stated) = reading.caption.currency
-            && let Some(hotel) = reading.context.hotels.find("", "")
-            && stated != hotel.directory.currency
-        {
-            let currency = hotel.directory.currency.code();
-            let detail = message!("The hotel's prices are in {currency}.", currency);
-            let refusal = Refusal::new("currency.mismatch", "", detail);
-            self.evidence.columns.refuse(row.table, row.number, refusal);
-        }
     }
 
     /// A header counts once it has a row: without one it may have been a title.
@@ -177,16 +182,23 @@ impl Survey {
             self.evidence.marks = MarkEvidence::with_separator(table.separator);
         }
         self.understood.header_row.get_or_insert(table.number - start);
-        self.understood.is_grid |= table.across.is_some();
+        self.understood.is_grid |= table.is_grid();
         if let Some(sheet) = &table.sheet {
             let name = shortened(&sheet.name);
             let listed = self.understood.sheets.iter_mut().filter(|it| it.name == name);
             listed.for_each(|it| it.is_read = true);
         }
-        for at in table.cells.iter().filter(|_| table.across == Some(Across::Dates)) {
-            self.evidence.dates.note(table.number - start, &table.headings[*at]);
+        for label in table.labels.values() {
+            self.evidence.note_periods(table.number - start, &label.scope.periods);
         }
-        self.evidence.columns.begin(table);
+        let reading = &mut self.scanner.reading;
+        if let Some(fault) = table.missing(&reading.caption.scope) {
+            self.evidence.columns.refuse(table, table.number, fault);
+            if let Some(sheet) = table.sheet.as_ref().filter(|_| self.understood.sheets.len() > 1) {
+                reading.doubt(sheet.question().at(Some(sheet), table.number));
+            }
+        }
+        self.evidence.columns.begin(table, reading);
     }
 
     fn note_row(&mut self) {
@@ -194,6 +206,11 @@ impl Survey {
             *has_rows = true;
             let table = Arc::clone(table);
             self.note_table(&table);
+            if let Some((row, reading)) = self.scanner.row() {
+                let asides =
+                    table.remarks.iter().chain(&table.cells).filter(|at| row.cell(**at).is_empty());
+                asides.for_each(|at| reading.note_aside(&table, *at));
+            }
         }
         let number = self.scanner.row_number();
         let Some((row, reading)) = self.scanner.row().filter(|(row, _)| row.fault.is_none()) else {
@@ -207,14 +224,23 @@ impl Survey {
             match row.role_of_cell(at, reading) {
                 Ok(role) => {
                     self.evidence.note_cell(number, &row, at, role, reading);
-                    self.evidence.overlaps.note(&row, Some((at, role)), reading);
+                }
+                Err(refusal) if row.kind.is_none() && !row.table.has_nights_across() => {
+                    let doubt = Doubt {
+                        subject: NUMBERS.to_owned(),
+                        answers: Role::NUMBERS,
+                        row: 0,
+                        refusal,
+                    };
+                    return reading.doubt(doubt.at(row.table.sheet.as_ref(), row.number));
                 }
                 Err(question) => return self.evidence.columns.ask_about_grid(&row, at, question),
             }
         }
-        if row.table.across.is_none() {
-            self.evidence.overlaps.note(&row, None, reading);
+        if !row.table.has_dated_rows() && !row.table.has_part("date") {
+            self.evidence.note_periods(number, &reading.caption.scope.periods);
         }
+        self.evidence.overlaps.note(&row, reading);
     }
 
     fn end(&mut self, refused: Option<(u64, Refusal)>) -> Result<SurveyStep, Refusal> {
@@ -237,7 +263,7 @@ impl Survey {
             Err(_) if is_lenient => {}
             Err(refusal) => return Err(refusal),
         }
-        let refused = refused.or_else(|| self.evidence.columns.refused());
+        let mut refused = refused.or_else(|| self.evidence.columns.refused());
         if refused.is_none() {
             options.dates = self.evidence.dates.settle(options.dates)?;
             match self.evidence.marks.settle(options.decimal) {
@@ -245,13 +271,39 @@ impl Survey {
                 Err(_) if is_lenient => {}
                 Err(refusal) => return Err(refusal),
             }
-            self.evidence.overlaps.check(options.dates)?;
+            let found = &mut self.scanner.reading;
+            let checked = self.evidence.overlaps.check(options.dates, found);
+            let question = found.doubts.iter().find(|it| it.is_question());
+            refused = question.map(|it| (it.row, it.refusal.clone()));
+            if refused.is_none() {
+                checked?;
+            }
         }
+        reading.doubts.clone_from(&self.scanner.reading.doubts);
+        reading.prices.has_signs = self.evidence.has_signs;
         Ok(SurveyStep::End(Surveyed { reading, refused }))
     }
 }
 
+fn as_answered(subject: &str, answer: &str) -> Question {
+    let answers = match subject {
+        WEEKEND if Role::named(answer).is_none_or(|it| matches!(it, Role::Weekday(_))) => {
+            Doubt::weekend().answers
+        }
+        NUMBERS => Role::NUMBERS,
+        HIDDEN => Doubt::IGNORE_OR_SKIP,
+        REPEATED => Doubt::IGNORE,
+        _ => Doubt::ANY,
+    };
+    let answers = answers.iter().map(|it| (*it).to_owned()).collect();
+    Question { subject: subject.to_owned(), answers, answer: Some(shortened(answer)), cause: None }
+}
+
 impl Evidence {
+    fn note_periods(&mut self, number: u64, periods: &[Period]) {
+        periods.iter().flat_map(|it| &it.ends).for_each(|end| self.dates.note(number, end));
+    }
+
     fn note_cell(
         &mut self,
         number: u64,
@@ -263,9 +315,13 @@ impl Evidence {
         let text = row.cell(at);
         match role {
             _ if text.bytes().all(|byte| byte.is_ascii_digit()) => {}
+            Role::Date | Role::Label if let Ok(Some(label)) = row.label_in(at, reading) => {
+                self.note_periods(number, &label.scope.periods);
+            }
             Role::Date => date_range(text).into_iter().for_each(|it| self.dates.note(number, it)),
             _ if role.is_date() => self.dates.note(number, text),
             Role::Field(column) if column.unit() == Some(PriceUnit::Major) => {
+                self.has_signs |= typed::is_signed(text);
                 let Some(decimals) = row.currency(reading).ok().and_then(iso4217::exponent) else {
                     return;
                 };

@@ -7,6 +7,7 @@ use holdfast_engine::ari::LineOutcome;
 use crate::ari::format::csv::Header;
 use crate::ari::format::names::{Resolved, Row};
 use crate::ari::{Counts, LineResult, LineStatus, PriceUnit, Refusal};
+use crate::import::LineError;
 
 /// The results of one stream or file so far.
 #[derive(Debug, Clone, Default)]
@@ -30,6 +31,15 @@ impl Tally {
             let status = LineStatus::of(outcomes.next().ok_or_else(missing)?)?;
             if status != LineStatus::Stale {
                 self.note_prices(line);
+            }
+            if let Some(suspect) = line.suspect.filter(|_| status == LineStatus::Applied) {
+                self.counts.warn(|| {
+                    let mut warning = suspect.warning(line.currency);
+                    let header = self.header.as_ref();
+                    let number =
+                        header.map_or(row.number, |it| it.locate(row.number, &mut warning));
+                    LineError::of(number, warning)
+                });
             }
             Ok(status)
         });

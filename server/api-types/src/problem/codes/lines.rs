@@ -112,6 +112,9 @@ super::codes! {
     ["csv.grid"] "The grid cannot be read"
         "Nothing says whether the numbers of a grid are prices or rooms, its dates lack their year, or it has a column `seq`."
         "Add a column `Type`, write whole dates, or write a row for each range of nights.";
+    ["csv.hidden"] "Hidden values were read"
+        "A warning: values that are hidden or struck through are imported like all others."
+        "Delete them, or add `columns=%23hidden:skip`.";
     ["csv.missing_header"] "A column is missing"
         "The header lacks the dates, or both `room_type` and `hotel`; no row was read."
         "Add the column that `pointer` names.";
@@ -127,18 +130,27 @@ super::codes! {
     ["csv.ragged_row"] "The row does not match the header"
         "The row has values beyond the header's columns, or is the last one and was cut short."
         "Quote cells that contain the separator.";
+    ["csv.replaced"] "A row replaces another"
+        "A warning: lower rows have other prices for all nights of this one."
+        "Check their room types and dates, and delete the row that is wrong.";
     ["csv.sheets_overlap"] "Two sheets write the same night"
         "Two sheets have the same field for the same room type or rate plan on one night; no row was written."
         "Choose one sheet, or remove the rows from one of them.";
     ["csv.thousands_separator"] "Thousands separator in a number"
         "A number such as `1.500` can be read in two ways, or has a separator in the wrong place."
         "Declare the decimal mark, or format the column without thousands separators.";
+    ["csv.unclear"] "The file has two readings"
+        "A title, a remark, a sheet or a hidden value may change what the values mean."
+        "Answer `understood.questions` with `columns`, or remove it from the file.";
     ["csv.unknown_header"] "Unknown column"
         "A column has an unknown heading, and may hold values; no row was read."
         "Choose what it means or to ignore it, or rename it.";
     ["csv.unknown_sheet"] "Unknown sheet"
         "The workbook has no sheet of the chosen name."
         "Choose one of its sheets, or none.";
+    ["csv.unused"] "A text was not used"
+        "A warning: a title, a footer or a remark has an amount, a date or a day that changes no value."
+        "If it should change the calendar, write it as a row.";
     ["currency.mismatch"] "Wrong currency"
         "The line uses a different currency from the hotel."
         "Send prices in the hotel's currency.";
@@ -190,6 +202,9 @@ super::codes! {
     ["price.outside_bounds"] "Price outside the rate plan's limits"
         "The price is outside the limits that the rate plan sets."
         "Send another price, or change the rate plan's limits.";
+    ["price.suspect"] "The price may be a mistake"
+        "A warning: the price is zero, or more than three times above or below the one before."
+        "If it is wrong, undo the import or restore the calendar.";
     ["rate.derived"] "The rate plan has derived prices"
         "The prices of this rate plan are derived from another one."
         "Write the prices of the parent rate plan.";

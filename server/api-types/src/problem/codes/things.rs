@@ -21,6 +21,9 @@ super::codes! {
     ["booking.too_large", 409] "The booking has too many different rooms"
         "The change would exceed a booking's limit of lines, or of nights of rooms that differ."
         "Give the rooms the same dates and guests, or make a second booking.";
+    ["calendar.history_gone", 410] "The history does not reach that far"
+        "The moment, or the end of the first night, is before the oldest change that is kept; `detail` names that time."
+        "Ask for a later moment, or for later nights.";
     ["calendar.refused", 409] "The calendar cannot take these values"
         "The values conflict with the hotel's present state, such as rooms that are sold; `detail` says whether a part was saved."
         "Read the inventory again, and send values that fit.";

@@ -8,12 +8,15 @@ use std::sync::Arc;
 use holdfast_api_types::ari::Refusal;
 use holdfast_api_types::ari::format::Row;
 use holdfast_api_types::ari::format::csv::Header;
+use holdfast_api_types::import::LineError;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore, mpsc};
 
 /// What the reader has found, in order.
 pub enum Input {
     /// The lines of one turn, with the header if they are CSV.
     Rows(Vec<Row>, Option<Arc<Header>>),
+    /// What a table has besides its lines.
+    Warnings(Vec<LineError>),
     /// The end of the request, or why the rest of it cannot be read.
     End(Result<(), Refusal>),
 }

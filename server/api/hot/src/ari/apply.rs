@@ -79,6 +79,7 @@ impl Applier {
             Err(Stop::Broken(why)) => summary.broken(why, self.terms.language),
             Err(Stop::Gone) => return,
         }
+        summary.translate_warnings(self.terms.language);
         summary.last_seq = self.state.reader().source_seq(self.source.partner, &self.source.name);
         let mut text = Vec::new();
         push_line(&mut text, &Summary { summary });
@@ -104,6 +105,9 @@ impl Applier {
                     Input::Rows(mut rows, header) => {
                         waiting.append(&mut rows);
                         self.tally.header = header;
+                    }
+                    Input::Warnings(all) => {
+                        all.into_iter().for_each(|it| self.tally.counts.warn(|| it));
                     }
                     Input::End(how) => end = Some(how),
                 }

@@ -115,7 +115,10 @@ impl LineReader {
                     Ok(None) => decoder.finish(),
                     Err(why) => decoder.cut(why),
                 },
-                Then::End(end) => return ahead.send(Input::End(end)).await,
+                Then::End(end) => {
+                    ahead.send(Input::Warnings(decoder.warnings())).await;
+                    return ahead.send(Input::End(end)).await;
+                }
             }
         }
     }

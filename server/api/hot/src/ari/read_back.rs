@@ -45,7 +45,7 @@ pub async fn export(
     Query(params): Query<ExportParams>,
     headers: HeaderMap,
 ) -> Result<Response, Problem> {
-    let selection = state.on_behalf_of(&principal).select_calendars(params.selected())?;
+    let selection = Box::pin(state.calendars_to_export(&principal, &params)).await?;
     let source = source_name(params.source.as_deref())?;
     let last_seq = principal.org.and_then(|org| state.reader().source_seq(org, &source));
     let format = params.format.unwrap_or_else(|| accepted(&headers));

@@ -23,6 +23,9 @@ pub struct Report {
     pub after_seq: u64,
     /// The lowest and highest `price` of the lines that were not rejected.
     pub price_range_minor: Option<[i64; 2]>,
+    /// The first prices that look like mistakes.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub warnings: Vec<String>,
     #[serde(flatten)]
     pub faults: Faults,
 }
@@ -34,6 +37,9 @@ impl fmt::Display for Report {
         writeln!(out, "{superseded} superseded, {stale} stale, {} rejected.", faults.rejected)?;
         if let Some([lowest, highest]) = self.price_range_minor {
             writeln!(out, "Prices are from {lowest} to {highest}, in minor units.")?;
+        }
+        for warning in &self.warnings {
+            writeln!(out, "Warning: {warning}")?;
         }
         if *stale > 0 {
             writeln!(out, "Stale lines were skipped: the source was already past their `seq`.")?;

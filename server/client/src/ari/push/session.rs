@@ -82,8 +82,11 @@ impl Session {
         mut download: Download,
         exchange: &Exchange<'_>,
     ) -> anyhow::Result<()> {
-        while let Some(answer) = download.next_json().await? {
+        while let Some(answer) = download.next_json::<Answer>().await? {
             let mut ledger = exchange.ledger.borrow_mut();
+            if let Some(summary) = &answer.summary {
+                ledger.report.warnings.extend(summary.warnings.iter().map(|it| it.detail.clone()));
+            }
             match answer {
                 Answer { summary: Some(Counts { code: Some(code), detail, .. }), .. } => {
                     let why = format!("{code}: {}", detail.unwrap_or_default());

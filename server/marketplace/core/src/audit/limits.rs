@@ -33,3 +33,15 @@ pub const AUDIT_PAGE_FILTERS_MAX: usize = 4_096;
 pub const AUDIT_PAGE_SEARCHED_BYTES: usize = 128 * 1024 * 1024;
 /// Bytes of changes at which a page of the audit trail is full.
 pub const AUDIT_PAGE_BYTES: usize = 256 * 1024;
+/// How far back a calendar can be shown or restored, in milliseconds of log time: 35 days.
+pub const HISTORY_KEPT_MS: u64 = 35 * 24 * 3_600 * 1_000;
+/// Compressed bytes of one topic of history for all hotels of a partner, which get equal shares.
+pub const HISTORY_PARTNER_BYTES: u64 = 2 * 1024 * 1024 * 1024;
+/// The largest share of a hotel, in bytes.
+pub const HISTORY_HOTEL_BYTES_MAX: u64 = 32 * 1024 * 1024;
+/// Bytes of changes that wait in memory before they are appended to the files of their hotels.
+pub const INDEX_WAITING_BYTES: usize = 8 * 1024 * 1024;
+/// Segments that an index which is behind reads in one turn.
+pub const INDEX_SEGMENTS_A_TURN: usize = 8;
+/// Files of the index that the scrub reads between two rests.
+pub const INDEX_FILES_A_TURN: usize = 16;

@@ -176,7 +176,10 @@ impl Filter {
             && self.principal.is_none_or(|id| id != 0 && [by.principal, by.actor].contains(&id))
             && self.door.is_none_or(|door| door == by.door)
             && self.trace.is_none_or(|id| id != 0 && id.to_be_bytes() == by.trace)
-            && self.kind.is_none_or(|kind| raw.kind() == Some(kind))
+            && match self.kind {
+                Some(kind) => raw.kind() == Some(kind),
+                None => !raw.kind().is_some_and(Kind::is_bookkeeping),
+            }
     }
 
     fn has_record(&self, what: &What) -> bool {

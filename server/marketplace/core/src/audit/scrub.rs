@@ -1,7 +1,11 @@
 //! Reads every segment of the audit trail. Reading sets a damaged one aside, and it is then fetched.
+//! A damaged index is built again.
+
+use std::sync::Arc;
 
 use holdfast_replication::{DamagedFile, Pace};
 
+use super::limits::INDEX_FILES_A_TURN;
 use super::{Audit, Error, Order, Segment, Span, peers};
 
 impl Audit {
@@ -26,6 +30,12 @@ impl Audit {
                     is_repaired,
                 });
             }
+            pace.rest().await;
+        }
+        for files in self.index.files().chunks(INDEX_FILES_A_TURN).map(<[_]>::to_vec) {
+            let index = Arc::clone(&self.index);
+            let damaged = self.work(move |_, _| Ok(index.scrub(&files))).await?;
+            found.extend(damaged.map(|name| DamagedFile { name, is_repaired: true }));
             pace.rest().await;
         }
         Ok(found)

@@ -9,6 +9,7 @@ use std::path::PathBuf;
 use std::sync::Arc;
 
 use futures_util::future::BoxFuture;
+use holdfast_engine::ids::HotelId;
 use holdfast_replication::feed::{ChangeError, FeedError, Position};
 use holdfast_replication::{ChangeFeed, Node, Stuck};
 use tokio::runtime::Handle;
@@ -17,10 +18,10 @@ use tokio::time::sleep;
 
 use crate::audit::limits::{
     AUDIT_APPLY_WAIT, AUDIT_BYTES_DEFAULT, AUDIT_FOLLOW_EVERY, AUDIT_RETRY_AFTER,
-    AUDIT_SEARCHES_MAX, AUDIT_SEARCHES_WAITING_MAX,
+    AUDIT_SEARCHES_MAX, AUDIT_SEARCHES_WAITING_MAX, HISTORY_HOTEL_BYTES_MAX, HISTORY_PARTNER_BYTES,
 };
 use crate::audit::store::Store;
-use crate::audit::{ChangePage, Damage, Query, Segment, Span, peers};
+use crate::audit::{ChangePage, Damage, Index, Query, Segment, Span, peers};
 
 /// Why the audit trail cannot be read or written.
 #[derive(Debug, thiserror::Error)]
@@ -66,6 +67,7 @@ impl Options {
 pub struct Audit {
     pub(crate) node: Node,
     store: Arc<Store>,
+    pub(super) index: Arc<Index>,
     searches: Arc<Semaphore>,
     queue: Arc<Semaphore>,
     runtime: Handle,
@@ -88,6 +90,7 @@ impl Audit {
         Ok(Self {
             node: node.clone(),
             store,
+            index: Arc::new(Index::open(&options.log_dir, options.after_loss)?),
             searches,
             queue,
             runtime: Handle::current(),
@@ -115,10 +118,12 @@ impl Audit {
             () = peers::keep_fetching(&self) => {}
             () = peers::keep_answering(&self) => {}
         }
-        let sealed = self.work(|store, node| {
+        let index = Arc::clone(&self.index);
+        let sealed = self.work(move |store, node| {
             node.change_feed().flush()?;
-            follow(store, node)?;
-            Ok(store.seal()?)
+            follow(store, &index, node)?;
+            store.seal()?;
+            index.write(node.now_ms(), |hotel| share_of(node, hotel))
         });
         if let Err(error) = sealed.await {
             tracing::warn!(
@@ -146,6 +151,25 @@ impl Audit {
         self.work(search).await
     }
 
+    /// Lets `copy` read the state, and `read` then use that and the index, which must reach the
+    /// position that it is given. Both run on a thread that may block.
+    pub async fn read_index<C: Send + 'static, T: Send + 'static>(
+        &self,
+        copy: impl FnOnce() -> C + Send + 'static,
+        read: impl FnOnce(C, &Index, Position) -> T + Send + 'static,
+    ) -> Result<T, Error> {
+        let _queued = self.queue.try_acquire().or(Err(Error::Busy))?;
+        let turn = Arc::clone(&self.searches).acquire_owned().await;
+        let copied = self.work(|_, _| Ok(copy())).await?;
+        let last = self.catch_up().await?;
+        let index = Arc::clone(&self.index);
+        let read = move |_: &Store, _: &Node| {
+            let _turn = turn;
+            Ok(read(copied, &index, last))
+        };
+        self.work(read).await
+    }
+
     /// The oldest part of `span` that this node has, for a backup or another node.
     pub async fn first_in(&self, span: Span) -> Result<Option<(Span, Vec<u8>)>, Error> {
         self.catch_up().await?;
@@ -153,10 +177,10 @@ impl Audit {
             .await
     }
 
-    /// Takes the changes of all entries that are applied now.
-    async fn catch_up(&self) -> Result<(), Error> {
+    /// Takes the changes of all entries that the state shows now.
+    async fn catch_up(&self) -> Result<Position, Error> {
         // The state shows an entry a moment before the feed gets it.
-        let applied = self.node.reader().applied_index();
+        let applied = self.node.reader().begun_index();
         if !self.node.freshness().wait_applied(applied, AUDIT_APPLY_WAIT).await {
             return Err(Error::Incomplete);
         }
@@ -164,17 +188,22 @@ impl Audit {
         self.follow_to_newest().await
     }
 
-    async fn follow_to_newest(&self) -> Result<(), Error> {
+    async fn follow(&self) -> Result<Position, Error> {
+        let index = Arc::clone(&self.index);
+        self.work(move |store, node| follow(store, &index, node)).await
+    }
+
+    async fn follow_to_newest(&self) -> Result<Position, Error> {
         let newest = self.node.change_feed().status().newest;
-        while self.work(follow).await? < newest {}
-        Ok(())
+        while self.follow().await? < newest {}
+        Ok(newest)
     }
 
     async fn keep_following(&self) {
         loop {
             self.wait_for_space().await;
             let newest = self.node.change_feed().status().newest;
-            let followed = self.work(follow).await;
+            let followed = self.follow().await;
             if followed.as_ref().is_ok_and(|end| *end < newest) {
                 continue;
             }
@@ -208,16 +237,30 @@ impl Audit {
 }
 
 /// Takes at most one segment from the feed. Returns the position that it has reached.
-fn follow(store: &Store, node: &Node) -> Result<Position, Error> {
+fn follow(store: &Store, index: &Index, node: &Node) -> Result<Position, Error> {
     let now_ms = node.now_ms().0;
-    match store.append(now_ms, |open| fill(open, node.change_feed(), Span::ALL.last)) {
+    let appended = store.append(now_ms, |open| {
+        let after = open.span().last;
+        let length = open.changes.len();
+        fill(open, node.change_feed(), Span::ALL.last)?;
+        index.add(Span { after, ..open.span() }, &open.changes[length..])
+    });
+    match appended {
         Err(Error::Feed(FeedError::Gone { oldest })) => store.skip_to(oldest)?,
         appended => appended?,
     }
     store.purge(now_ms)?;
     metrics::gauge!("holdfast_audit_bytes").set(store.bytes() as f64);
     show_missing(store);
+    index.follow(store, node.now_ms(), |hotel| share_of(node, hotel))?;
     Ok(store.end())
+}
+
+/// The bytes that a file of a hotel's history may have.
+fn share_of(node: &Node, hotel: HotelId) -> u64 {
+    let reader = node.reader();
+    let hotels = reader.hotel_by_id(hotel).map_or(0, |it| reader.hotels_of(it.partner).len());
+    (HISTORY_PARTNER_BYTES / hotels.max(1) as u64).min(HISTORY_HOTEL_BYTES_MAX)
 }
 
 /// The doctor reads this, also right after a scrub.

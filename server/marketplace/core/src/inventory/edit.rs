@@ -36,18 +36,25 @@ impl OnBehalfOf<'_> {
         let reader = self.app.reader();
         check_nights(request.nights, self.app.sellable_nights(hotel))?;
         check_values(&request.values)?;
-        let edit = steps_of(request, &Row::all(reader, hotel))?;
+        let steps =
+            || steps_of(request, &Row::all(reader, hotel))?.adjusted(request.adjustment, reader);
+        let edit = steps()?;
         let check = || -> Result<Option<String>, Error> {
+            if request.adjustment.is_some() && steps()?.text() != edit.text() {
+                return Err(Error::VersionMismatch);
+            }
             let inverse = edit.inverse(reader);
             // What changes nothing overwrites nothing: this may be a retry.
             if !inverse.0.is_empty() {
                 check_precondition(reader, hotel, request, &edit)?;
             }
-            if let Some(refusal) = self.refusal_on_copy(hotel, edit.lines(OnConflict::Accept))? {
+            if let Some(refusal) =
+                self.refusal_on_copy(hotel, edit.lines(OnConflict::Accept, reader))?
+            {
                 return Err(at_its_field(refusal, &request.values).into());
             }
             let fits = inverse.text().len() <= request.undo_bytes_max;
-            let mut warnings = warnings::of(reader, &edit);
+            let mut warnings = warnings::of(reader, request, &edit, self.app.policy().is_strict);
             warnings.extend((!fits).then_some(Warning::TooLargeToUndo));
             let may_write =
                 warnings.is_empty() || (request.accept_warnings && were_shown(&warnings));
@@ -60,7 +67,8 @@ impl OnBehalfOf<'_> {
         // check.
         let on_conflict =
             if request.accept_warnings { OnConflict::Accept } else { OnConflict::Reject };
-        let (undo, done) = self.write_checked(hotel, edit.lines(on_conflict), check).await?;
+        let (undo, done) =
+            self.write_checked(hotel, edit.lines(on_conflict, reader), check).await?;
         Ok(done.with(CalendarEditView {
             changed: done.made,
             undo: undo.filter(|_| done.made),
@@ -113,7 +121,10 @@ fn steps_of(request: &CalendarEdit, rows: &[Row]) -> Result<Edit, CalendarError>
         let is_chosen = request.rows.contains(&row.id());
         let takes = |(field, _): &&(Field, i64)| match field {
             _ if !row.fields().contains(field) => false,
-            Field::Price => is_chosen && !row.is_derived(),
+            Field::Price if row.is_derived() => false,
+            Field::Price if request.adjustment.is_some() => {
+                chosen.iter().any(|above| above.covers(row))
+            }
             Field::Allotment => chosen.iter().any(|below| row.covers(below)),
             _ if field.is_restriction() => chosen.iter().any(|above| above.covers(row)),
             _ => is_chosen,
@@ -149,7 +160,8 @@ fn check_precondition(
     match &request.precondition {
         Some(Precondition::Digest(expected)) => {
             let hotels = vec![Arc::clone(hotel)];
-            let selection = Selection { reader: reader.clone(), hotels, room_type: None, from, to };
+            let selection =
+                Selection { reader: reader.clone(), hotels, room_type: None, from, to, past: None };
             if digest_of(&selection)? == *expected { Ok(()) } else { Err(Error::VersionMismatch) }
         }
         // What was not shown cannot conflict.

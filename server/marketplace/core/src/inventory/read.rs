@@ -42,7 +42,7 @@ impl App {
             let mut cells = hotel.room_types.iter().flat_map(|ix| reader.cells(*ix, from, to));
             cells.all(|(_, cell)| cell.promised() == 0)
         });
-        Context { hotels, is_unsold, ..Context::default() }
+        Context { hotels, is_unsold, is_strict: self.policy().is_strict, ..Context::default() }
     }
 
     /// What a guest can book on each day.
@@ -128,7 +128,7 @@ impl OnBehalfOf<'_> {
         let todays = hotels.iter().map(|hotel| hotel.zone.night_at(self.app.now_ms()));
         let from = todays.chain(from).fold(first, Ord::max);
         let to = to.unwrap_or(end).min(end.minus(1));
-        Ok(Selection { reader, hotels, room_type: room_type.map(|it| it.ix), from, to })
+        Ok(Selection { reader, hotels, room_type: room_type.map(|it| it.ix), from, to, past: None })
     }
 
     /// The digest of all that is stored for one hotel. Run it away from the threads that serve

@@ -9,6 +9,7 @@ use holdfast_api_types::calendar::edit::{CalendarUndoView, Field, UNSET};
 use holdfast_api_types::calendar::rows::Row;
 use holdfast_api_types::error::Error;
 use holdfast_api_types::error::calendar::CalendarError;
+use holdfast_engine::Feature;
 use holdfast_engine::ari::OnConflict;
 use holdfast_engine::catalogue::Hotel;
 use holdfast_engine::codec::encode;
@@ -33,14 +34,15 @@ impl OnBehalfOf<'_> {
             if mark != inverse.mark(reader) && !inverse.inverse(reader).0.is_empty() {
                 return Err(CalendarError::UndoStale.into());
             }
-            match self.refusal_on_copy(hotel, inverse.lines(OnConflict::Reject))? {
+            match self.refusal_on_copy(hotel, inverse.lines(OnConflict::Reject, reader))? {
                 Some(refusal) => Err(CalendarError::Refused(refusal).into()),
                 None => Ok(()),
             }
         };
         let ((), done) =
-            self.write_checked(hotel, inverse.lines(OnConflict::Reject), check).await?;
-        let closed_unpriced = inverse.0.iter().any(|step| step.value(Field::Price) == Some(UNSET));
+            self.write_checked(hotel, inverse.lines(OnConflict::Reject, reader), check).await?;
+        let closed_unpriced = !reader.has(Feature::CalendarHistory)
+            && inverse.0.iter().any(|step| step.value(Field::Price) == Some(UNSET));
         Ok(done.with(CalendarUndoView { changed: done.made, closed_unpriced, night }))
     }
 

@@ -1,6 +1,7 @@
 //! What an edit of the calendar, or an import, does that its author may not mean.
 
-use holdfast_api_types::calendar::edit::Field;
+use holdfast_api_types::ari::PriceChange;
+use holdfast_api_types::calendar::edit::{CalendarEdit, Field, Precondition};
 use holdfast_api_types::calendar::rows::{Row, Stored};
 use holdfast_api_types::error::calendar::{Shortage, Warning};
 use holdfast_api_types::import::CellChange;
@@ -9,7 +10,6 @@ use holdfast_engine::inventory::{Cell, Given};
 use holdfast_engine::money::Amount;
 
 use super::steps::Edit;
-use crate::limits::CALENDAR_PRICE_FACTOR_MAX;
 
 /// Whether a new limit of a night's rooms causes a shortage, or makes one worse.
 fn overbooks(cell: Cell, new_limit: u64) -> bool {
@@ -34,13 +34,25 @@ pub fn shortage_after(reader: &Reader, change: &CellChange, changes: &[CellChang
     overbooks(cell, limit).then(|| cell.promised())
 }
 
-pub(super) fn of(reader: &Reader, edit: &Edit) -> Vec<Warning> {
+pub(super) fn of(
+    reader: &Reader,
+    request: &CalendarEdit,
+    edit: &Edit,
+    is_strict: bool,
+) -> Vec<Warning> {
+    let shown = match request.precondition {
+        Some(Precondition::Marks { nights, .. }) => Some(nights),
+        _ => None,
+    };
+    let is_strict = is_strict || shown.is_some();
+    let mut first_price = None;
     let mut shortages = Vec::new();
     let mut price_jump = None;
     let mut occupancy_prices = None;
     for step in &edit.0 {
         let rooms = step.value(Field::Allotment).and_then(|rooms| u32::try_from(rooms).ok());
         let price = step.value(Field::Price);
+        let mut has_new_night = false;
         for (night, stored) in step.row.read(reader, step.nights) {
             if let (Some(rooms), Stored::Room(cell, given)) = (rooms, stored) {
                 let limit = Given { rooms, ..given }.in_order() + cell.overbook();
@@ -50,19 +62,28 @@ pub(super) fn of(reader: &Reader, edit: &Edit) -> Vec<Warning> {
                 }
             }
             let (Some(new), Row::Plan(_, plan)) = (price, &step.row) else { continue };
-            let old = stored.get(Field::Price);
-            if old > 0 && old.max(new) > old.min(new).saturating_mul(CALENDAR_PRICE_FACTOR_MAX) {
-                price_jump.get_or_insert(Warning::PriceJump {
-                    night,
-                    old: Amount(old),
-                    new: Amount(new),
-                });
+            let old = Some(Amount(stored.get(Field::Price))).filter(|old| old.is_price());
+            let change = match old {
+                None if !std::mem::replace(&mut has_new_night, true) => {
+                    PriceChange::first(reader, plan.ix, night, Amount(new))
+                }
+                _ => PriceChange { night, old, new: Amount(new) },
+            };
+            // Released programs set any first price without consent.
+            if change.is_suspect() && (old.is_some() || is_strict) {
+                price_jump.get_or_insert(change);
             }
+            first_price.get_or_insert(change);
             if reader.dated_rules(plan.ix, night).occupancy.pairs().next().is_some() {
                 occupancy_prices.get_or_insert(Warning::OccupancyPrices(night));
             }
         }
     }
+    // Otherwise a form that is sent twice would raise the prices twice.
+    let is_unseen =
+        |it: &PriceChange| shown.is_none_or(|shown| shown.iter().all(|night| night != it.night));
+    let unseen = first_price.filter(|it| request.adjustment.is_some() && is_unseen(it));
+    let price_jump = price_jump.or(unseen).map(Warning::PriceJump);
     let overbooked = (!shortages.is_empty()).then_some(Warning::Overbooked(shortages));
     [overbooked, price_jump, occupancy_prices].into_iter().flatten().collect()
 }

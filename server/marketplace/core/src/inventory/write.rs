@@ -23,7 +23,7 @@ static TURN: Mutex<()> = Mutex::const_new(());
 impl OnBehalfOf<'_> {
     /// Runs `check` and writes the lines, and does both again if their nights change in between.
     /// Returns the result of the last check, and whether the lines changed anything.
-    pub(super) async fn write_checked<T>(
+    pub async fn write_checked<T>(
         self,
         hotel: &Hotel,
         lines: Vec<Line>,
@@ -75,7 +75,7 @@ impl OnBehalfOf<'_> {
     }
 }
 
-fn first_refusal(outcomes: &[LineOutcome]) -> Option<LineRefusal> {
+pub fn first_refusal(outcomes: &[LineOutcome]) -> Option<LineRefusal> {
     outcomes.iter().find_map(|outcome| match outcome {
         LineOutcome::Rejected(refusal) => Some(*refusal),
         _ => None,

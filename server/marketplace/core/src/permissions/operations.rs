@@ -166,6 +166,8 @@ operations! {
         GetAriSource: GET "/v1/ari/sources/{source}", Partners, [AriRead, AriWrite];
         EditCalendar: POST "/v1/hotels/{id}/calendar/edit", Partners, [AriWrite];
         UndoCalendarEdit: POST "/v1/hotels/{id}/calendar/undo", Partners, [AriWrite];
+        RestoreCalendar: POST "/v1/hotels/{id}/calendar/restore", Managers, [AriWrite];
+        UndoImport: POST "/v1/imports/{id}/undo", Managers, [AriWrite];
         CreateImport: POST "/v1/hotels/{id}/inventory/import", Managers, [AriWrite];
         ListImports: GET "/v1/hotels/{id}/imports", Managers, [AriRead, AriWrite];
         GetImport: GET "/v1/imports/{id}", Managers, [AriRead, AriWrite];

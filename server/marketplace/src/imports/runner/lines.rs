@@ -183,11 +183,21 @@ impl<'a> Lines<'a> {
     }
 
     /// The names of rooms can decide what a table's rows and columns are, and are not recorded.
-    fn keep(&mut self, understood: Option<Understood>) -> Result<(), Refusal> {
-        if self.is_recorded && self.findings.understood.0 != understood {
+    fn keep(&mut self, mut understood: Option<Understood>) -> Result<(), Refusal> {
+        let both = self.findings.understood.0.as_ref().zip(understood.as_ref());
+        if self.is_recorded && both.is_some_and(|(then, now)| !now.has_layout_of(then)) {
             let detail = "The hotel's room types or rate plans changed while the file was being \
                           read. Import the rest again.";
             return Err(Refusal::new("import.hotel_changed", "", detail));
+        }
+        // Released builds count a line for each zero of a grid that the workbook does not show.
+        let is_taken_over = self.to_skip > 0 && self.findings.circumstances.0.at_ms.is_none();
+        if is_taken_over && both.is_some_and(|(_, now)| now.is_grid && !now.sheets.is_empty()) {
+            let detail = "The server was upgraded while the file was being read. Import it again.";
+            return Err(Refusal::new("import.hotel_changed", "", detail));
+        }
+        if let Some(understood) = understood.as_mut().filter(|_| !self.job.dry_run) {
+            understood.preview.clear();
         }
         self.findings.understood = Json(understood);
         Ok(())

@@ -22,6 +22,8 @@ pub struct Results {
     /// Those of the unsettled lines.
     pub outcomes: Vec<LineOutcome>,
     pub errors: Vec<LineError>,
+    /// Whether every node can read a job with warnings.
+    pub may_warn: bool,
 }
 
 impl Results {
@@ -30,9 +32,12 @@ impl Results {
         let mut lines = Vec::with_capacity(rows.len());
         for Row { number, line, .. } in rows {
             match line {
-                Ok(Resolved { line, currency, .. }) => {
+                Ok(Resolved { line, currency, suspect, .. }) => {
                     let prices = price_range(&line).map(|range| (currency, range));
-                    progress.unsettled.push(Unsettled::Sent { line: number, prices });
+                    progress.unsettled.push(match suspect.filter(|_| self.may_warn) {
+                        Some(change) => Unsettled::Suspect { line: number, prices, change },
+                        None => Unsettled::Sent { line: number, prices },
+                    });
                     lines.push(line);
                 }
                 // No report will have its text, so the log need not either.
@@ -52,9 +57,14 @@ impl Results {
         let unit = self.header.as_ref().map_or(PriceUnit::Minor, |header| header.unit());
         let mut outcomes = std::mem::take(&mut self.outcomes).into_iter();
         for line in unsettled.drain(..) {
+            if let Unsettled::Suspect { line, prices: Some((currency, _)), change } = line
+                && outcomes.as_slice().first() == Some(&LineOutcome::Applied)
+            {
+                counts.warn(|| self.error(line, change.warning(currency)));
+            }
             let status = match line {
                 Unsettled::Refused(Json(error)) => Err(error),
-                Unsettled::Sent { line, prices } => {
+                Unsettled::Sent { line, prices } | Unsettled::Suspect { line, prices, .. } => {
                     let missing = || Err(Refusal::new("internal.invariant", "", "Internal error."));
                     let status = outcomes.next().map_or_else(missing, LineStatus::of);
                     if let Some((currency, range)) = prices.filter(|_| status.is_ok()) {

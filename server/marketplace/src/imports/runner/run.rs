@@ -10,11 +10,11 @@ use holdfast_api_types::error::{Thing, Unavailable};
 use holdfast_api_types::import::Failure;
 use holdfast_api_types::limits::IMPORT_LISTED_MAX;
 use holdfast_api_types::organisation::Status;
-use holdfast_engine::Outcome;
 use holdfast_engine::ari::Line;
 use holdfast_engine::command::{Allot, Along};
 use holdfast_engine::dry_run::DryRun;
 use holdfast_engine::ids::{HotelIx, ImportId, UserId};
+use holdfast_engine::{Feature, Outcome};
 use tokio::sync::Mutex;
 use tokio::task::{spawn_blocking, yield_now};
 
@@ -51,7 +51,8 @@ impl<'a> Run<'a> {
         let claimed = imports.app.transact(|transaction| {
             let job = transaction.get::<Job>(id)?.filter(|job| job.end.is_none());
             let mut job = job.ok_or(Error::VersionMismatch)?;
-            let mut results = Results::default();
+            let may_warn = imports.app.reader().has(Feature::CalendarHistory);
+            let mut results = Results { may_warn, ..Results::default() };
             let trial = Trial::of(&job, &imports.app)?;
             if job.dry_run || job.step == 0 || trial.is_some() {
                 job.progress = Progress::default();

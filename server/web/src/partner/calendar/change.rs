@@ -13,7 +13,7 @@ use super::sheet::month_of;
 use crate::prelude::*;
 
 pub async fn save(ctx: PageContext, Id(id): Id<HotelId>, form: Form) -> Answer {
-    let caller = ctx.may(Operation::WriteAri).await?;
+    let caller = ctx.may(Operation::EditCalendar).await?;
     let hotel = ctx.state.on_behalf_of(&caller).own_hotel(id)?;
     let request = read_edit(&ctx, &form, &hotel)?;
     let nights = request.nights;
@@ -32,7 +32,7 @@ pub async fn save(ctx: PageContext, Id(id): Id<HotelId>, form: Form) -> Answer {
 }
 
 pub async fn undo(ctx: PageContext, Id(id): Id<HotelId>, form: Form) -> Answer {
-    let caller = ctx.may(Operation::WriteAri).await?;
+    let caller = ctx.may(Operation::UndoCalendarEdit).await?;
     let hotel = ctx.state.on_behalf_of(&caller).own_hotel(id)?;
     let token = form.text("undo").to_owned();
     let inner = ctx.clone();

@@ -5,9 +5,11 @@ use std::sync::Arc;
 
 use holdfast_api_types::calendar::edit::{CalendarEdit, Field, Nights, Precondition, Values};
 use holdfast_api_types::limits::UNDO_BYTES_MAX;
+use holdfast_api_types::typed;
 use holdfast_engine::Night;
-use holdfast_engine::catalogue::Hotel;
+use holdfast_engine::catalogue::{Adjustment, Hotel};
 use holdfast_engine::civil::Weekdays;
+use holdfast_engine::money::Amount;
 use holdfast_marketplace::inventory::Row;
 
 use crate::limits::{CALENDAR_ROWS_MAX, UNDO_BYTES_IN_ADDRESS_MAX};
@@ -25,10 +27,12 @@ pub fn read_edit(
     form: &Form,
     hotel: &Arc<Hotel>,
 ) -> Result<CalendarEdit, Problem> {
+    let adjustment = adjustment(form, hotel)?;
     Ok(CalendarEdit {
         rows: row_ids(ctx, form, hotel),
         nights: nights(ctx, form)?,
-        values: values(form, hotel)?,
+        values: values(form, hotel, adjustment.is_some())?,
+        adjustment,
         precondition: Some(seen(form).ok_or_else(Problem::version_mismatch)?),
         accept_warnings: form.flag("anyway"),
         undo_bytes_max: if is_scripted(form) { UNDO_BYTES_MAX } else { UNDO_BYTES_IN_ADDRESS_MAX },
@@ -53,10 +57,24 @@ fn nights(ctx: &PageContext, form: &Form) -> Result<Nights, Problem> {
     })
 }
 
-fn values(form: &Form, hotel: &Hotel) -> Result<Values, Problem> {
+/// What a price with a sign stands for, such as `+500` or `-20%`.
+fn adjustment(form: &Form, hotel: &Hotel) -> Result<Option<Adjustment>, Problem> {
+    let name = Field::Price.pointer();
+    Ok(match form.text(name) {
+        text if !typed::is_signed(text) => None,
+        text if typed::is_number(text) => {
+            form.amount(name, hotel.draft.currency)?.map(|it| Adjustment::Absolute(Amount(it)))
+        }
+        // So low a share gives no price.
+        _ => form.percent(name)?.map(|it| Adjustment::PercentBp(it.try_into().unwrap_or(i32::MIN))),
+    })
+}
+
+fn values(form: &Form, hotel: &Hotel, is_adjusted: bool) -> Result<Values, Problem> {
     let mut values = Values::new();
     for field in Field::ALL {
         let given = match field {
+            Field::Price if is_adjusted => Some(0),
             Field::Price => form.amount(field.pointer(), hotel.draft.currency)?,
             _ => form.number(field.pointer())?,
         };

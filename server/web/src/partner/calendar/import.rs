@@ -149,10 +149,16 @@ pub async fn apply(ctx: PageContext, Id(id): Id<HotelId>, form: Form) -> Answer 
     let request = request_of(&ctx, id).await?;
     let shown = review_of(&form)?;
     let is_all_or_none = !form.flag("good_rows");
+    let accepts_warnings = form.flag("anyway");
     let imports = Arc::clone(&ctx.state.imports);
-    let work = async move { imports.import_reviewed(&request, shown, is_all_or_none).await };
+    let work = async move {
+        imports.import_reviewed(&request, shown, is_all_or_none, accepts_warnings).await
+    };
     match ctx.state.detached(work).await? {
         Verdict::Queued(job) => ctx.see(format!("/partner/hotels/{id}/import/{job}")),
+        Verdict::Warned => {
+            Err(ctx.own_fault("anyway", ctx.t("Read the warnings, and tick this box to go on.")))
+        }
         Verdict::ReviewAgain(review) => ctx.see(address_of(id, &review) + "&again=1"),
     }
 }

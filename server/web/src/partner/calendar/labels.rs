@@ -1,5 +1,6 @@
 //! The words for rows and for the values of a night, in the calendar and in imports.
 
+use holdfast_api_types::typed;
 use holdfast_marketplace::inventory::Row;
 
 use crate::prelude::*;
@@ -34,9 +35,9 @@ pub fn label<'n>(ctx: &PageContext, name: &'n str) -> &'n str {
 
 /// The label of what a column of a file can mean, by the name of its field.
 pub fn meaning_label(ctx: &PageContext, name: &str) -> String {
-    let mut days = (1_i8..).zip(["mon", "tue", "wed", "thu", "fri", "sat", "sun"]);
-    if let Some((number, _)) = days.find(|(_, day)| *day == name) {
-        return ctx.t("Day of the week: {0}").with(ctx.weekday(number));
+    if let Some(days) = typed::weekdays(name) {
+        let days: Vec<_> = days.into_iter().map(|day| ctx.weekday(day as i8 + 1)).collect();
+        return ctx.t("Day of the week: {0}").with(days.join(", "));
     }
     let words = match name {
         "seq" => ctx.t("Number of the row"),
@@ -62,6 +63,8 @@ pub fn meaning_label(ctx: &PageContext, name: &str) -> String {
         "release_time" => ctx.t("End of sales: time of day"),
         "clear" => ctx.t("Rules to reset to the rate plan"),
         "on_conflict" => ctx.t("What to do if more rooms are promised"),
+        "adults" => ctx.t("Number of adults"),
+        "label" => ctx.t("Apply what it says"),
         "kind" => ctx.t("Which value the row of a grid holds"),
         "grid" => ctx.t("Values of a grid"),
         _ => label(ctx, name),

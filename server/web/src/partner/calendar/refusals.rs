@@ -1,7 +1,8 @@
 //! The calendar's words for why a change was refused, and for its warnings.
 
-use holdfast_api_types::ari::Refusal;
+use holdfast_api_types::ari::{PriceChange, Refusal};
 use holdfast_api_types::error::calendar::{CalendarError, UnusedValue, Warning};
+use holdfast_api_types::instant;
 use holdfast_engine::catalogue::Hotel;
 use holdfast_marketplace::Error;
 use holdfast_marketplace::inventory::Shortage;
@@ -59,6 +60,14 @@ pub fn problem_of(ctx: &PageContext, hotel: &Hotel, error: Error) -> Problem {
             "Only a part was saved, because the hotel changed at the same moment. Check the calendar, and save again.",
         )),
         CalendarError::UndoInvalid => ctx.own_problem(ctx.t("This change can no longer be undone.")),
+        CalendarError::HistoryGone(since) => {
+            let detail = ctx.t("The calendar's history begins on {0}. Choose a later time.");
+            ctx.own_problem(detail.with(ctx.instant(instant::local(since, &hotel.zone))))
+        }
+        CalendarError::Future(_) => ctx.own_problem(ctx.t("That time has not come yet.")),
+        other @ (CalendarError::HistoryTooLarge | CalendarError::NoPriceToChange) => {
+            Error::from(other).into()
+        }
         CalendarError::UndoStale => {
             ctx.own_problem(ctx.t("These nights were changed again since, so nothing was undone."))
         }
@@ -81,10 +90,11 @@ fn unused_text(ctx: &PageContext, why: UnusedValue) -> &'static str {
 pub fn warning_text(ctx: &PageContext, hotel: &Hotel, warnings: &[Warning]) -> String {
     let sentence = |warning: &Warning| match warning {
         Warning::Overbooked(shortages) => shortage_text(ctx, shortages),
-        Warning::PriceJump { night, old, new } => {
-            let [old, new] = [*old, *new].map(|price| ctx.amount(price, hotel.draft.currency));
+        Warning::PriceJump(PriceChange { night, old, new }) => {
+            let amount = |price| ctx.amount(price, hotel.draft.currency);
+            let old = old.map_or_else(|| ctx.t("No price").to_owned(), amount);
             let text = ctx.t("The price for {0} would go from {1} to {2}.");
-            text.with(ctx.day(*night)).with(old).with(new)
+            text.with(ctx.day(*night)).with(old).with(amount(*new))
         }
         Warning::OccupancyPrices(night) => {
             let text = ctx.t(

@@ -3,8 +3,10 @@
 use askama::filters::HtmlSafe;
 use holdfast_api_types::ari::DateOrder;
 use holdfast_api_types::ari::format::{Charset, Choices};
-use holdfast_api_types::import::{ColumnMeaning, ImportView, Understood, UnderstoodColumn};
-use holdfast_api_types::typed::DecimalMark;
+use holdfast_api_types::import::{
+    ColumnMeaning, ImportView, PreviewCell, Question, Understood, UnderstoodColumn,
+};
+use holdfast_api_types::typed::{self, DecimalMark};
 use serde::de::DeserializeOwned;
 
 use super::labels::{column_letters, meaning_label};
@@ -13,6 +15,8 @@ use crate::prelude::*;
 
 /// Precedes a heading in the name of its field.
 const COLUMN: &str = "column:";
+/// The same for the dates of a season.
+const DATES: &str = "season:";
 
 #[derive(Template)]
 #[template(path = "partner/calendar/understood.html")]
@@ -39,7 +43,10 @@ impl HtmlSafe for Correction<'_> {}
 /// What a form says about a file.
 pub fn choices(form: &Form) -> Choices {
     let columns = form.fields().filter_map(|(name, meaning)| {
-        let heading = name.strip_prefix(COLUMN).filter(|_| Choices::is_meaning(meaning))?;
+        let heading = name
+            .strip_prefix(COLUMN)
+            .or(name.strip_prefix(DATES))
+            .filter(|_| Choices::is_meaning(meaning))?;
         Some((heading.to_owned(), meaning.to_owned()))
     });
     Choices {
@@ -64,7 +71,7 @@ impl Summary<'_> {
             let names: Vec<_> = sheets.map(|sheet| sheet.name.as_str()).collect();
             Some(names.join(", ")).filter(|_| !names.is_empty())
         };
-        let grid = ctx.t("A grid, with dates or room types across the top");
+        let grid = ctx.t("A grid, whose headings say what each value is for");
         let facts = [
             (ctx.t("Encoding"), understood.charset.map(|it| charset_label(ctx, it).to_owned())),
             (
@@ -92,6 +99,17 @@ impl Summary<'_> {
             (column_name(column), column.sample.as_str(), meaning)
         });
         columns.collect()
+    }
+
+    /// The letters of the columns that the preview has.
+    fn letters(&self) -> Vec<String> {
+        let width = self.understood.preview.iter().map(|row| row.cells.len()).max();
+        (1..=width.unwrap_or(0)).map(column_letters).collect()
+    }
+
+    fn read_as(&self, cell: &PreviewCell) -> String {
+        let labels = cell.read_as.split_whitespace().map(|field| meaning_label(self.ctx, field));
+        labels.collect::<Vec<_>>().join(" · ")
     }
 
     /// Where each row is, and how it begins.
@@ -150,9 +168,24 @@ impl<'a> Correction<'a> {
             form.add(sheet.value(name), cause.contains("sheet"));
         }
 
-        for column in &understood.columns {
+        for question in &understood.questions {
+            form.add(form.question(question), question.answer.is_none());
+        }
+        let is_date = |it: &UnderstoodColumn| matches!(it.field.as_deref(), Some("date" | "from"));
+        let has_dates = understood.columns.iter().any(is_date);
+        let is_own = |column: &&UnderstoodColumn| {
+            understood.questions.iter().all(|it| it.subject != column.heading)
+        };
+        for column in understood.columns.iter().filter(is_own) {
+            let is_asked = column.meaning == ColumnMeaning::Asked;
+            let may_be_season = is_asked && !has_dates && typed::is_number(&column.sample);
             let field = form.column(column);
-            form.add(field, column.meaning == ColumnMeaning::Asked);
+            form.add(if is_asked && !may_be_season { field.required() } else { field }, is_asked);
+            if may_be_season {
+                let label = ctx.t("Or the dates of the season {0}").with(column_name(column));
+                let dates = form.f.input(format!("{DATES}{}", column.heading), label);
+                form.add(dates.hint(ctx.t("For example: 1 May - 31 Oct 2027")), true);
+            }
         }
         Some(form)
     }
@@ -161,12 +194,40 @@ impl<'a> Correction<'a> {
         if is_asked { self.questions.push(field) } else { self.others.push(field) }
     }
 
+    fn question(&self, question: &Question) -> Field {
+        let ctx = self.ctx;
+        let subject = match question.subject.as_str() {
+            "#hidden" => ctx.t("Values that are hidden or struck through"),
+            "#repeated" => ctx.t("A row replaces another"),
+            "#numbers" => ctx.t("Values of a grid"),
+            "Weekend" => ctx.t("The nights of the weekend"),
+            text => text,
+        };
+        let mut field = self.f.select(format!("{COLUMN}{}", question.subject), subject);
+        if let Some(cause) = &question.cause {
+            let hint =
+                format!("{} {}: {}", ctx.t("Row"), cause.line, cause.detail.replace('`', ""));
+            field = field.hint(hint).option("", ctx.t("Choose its meaning")).required();
+        }
+        let own = question.answer.iter().filter(|it| !question.answers.contains(it));
+        for answer in question.answers.iter().chain(own) {
+            field = match answer.as_str() {
+                Choices::IGNORE => {
+                    field.option(answer, ctx.t("It does not matter: import the values as they are"))
+                }
+                Choices::SKIP => field.option(answer, ctx.t("Leave its values out")),
+                _ => field.option(answer, meaning_label(ctx, answer)),
+            };
+        }
+        field.value(question.answer.as_deref().unwrap_or_default())
+    }
+
     fn column(&self, column: &UnderstoodColumn) -> Field {
         let ctx = self.ctx;
         let name = format!("{COLUMN}{}", column.heading);
         let mut field = if column.meaning == ColumnMeaning::Asked {
             let question = ctx.t("What does the column {0} mean?").with(column_name(column));
-            self.f.select(name, question).option("", ctx.t("Choose its meaning")).required()
+            self.f.select(name, question).option("", ctx.t("Choose its meaning"))
         } else {
             let meaning = column.field.as_deref().unwrap_or(Choices::IGNORE);
             self.f.select(name, column_name(column)).value(meaning)

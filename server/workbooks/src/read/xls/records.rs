@@ -11,16 +11,20 @@ use holdfast_api_types::ari::Refusal;
 use memchr::memmem;
 
 use crate::limits::{CONTINUATIONS_MAX, DEFINITIONS_MAX, MERGED_RANGES_MAX};
+use crate::read::hidden::Hidden;
 use crate::read::refusals::{Limit, damaged, encrypted};
 use crate::read::sheets::Position;
-use crate::read::value::Meaning;
+use crate::read::style::Style;
 
 const FORMULA: usize = 0x0006;
 const END: usize = 0x000A;
 const EXTERNAL_SHEETS: usize = 0x0017;
 const NAME: usize = 0x0018;
 const PASSWORD: usize = 0x002F;
+const FONT: usize = 0x0031;
 const CONTINUATION: usize = 0x003C;
+const CODE_PAGE: usize = 0x0042;
+const COLUMNS: usize = 0x007D;
 const SHEET: usize = 0x0085;
 const SHORT_NUMBERS: usize = 0x00BD;
 const RICH_LABEL: usize = 0x00D6;
@@ -32,7 +36,9 @@ const NUMBER: usize = 0x0203;
 const LABEL: usize = 0x0204;
 const FLAG_OR_ERROR: usize = 0x0205;
 const FORMULA_STRING: usize = 0x0207;
+const ROW: usize = 0x0208;
 const ARRAY_FORMULA: usize = 0x0221;
+const WINDOW: usize = 0x023E;
 const SHORT_NUMBER: usize = 0x027E;
 const FORMAT: usize = 0x041E;
 const SHARED_FORMULA: usize = 0x04BC;
@@ -48,7 +54,9 @@ const EMPTY_STRING: [u8; 2] = [0x17, 0];
 /// What calamine does not tell about a sheet.
 #[derive(Default)]
 pub struct Notes {
-    pub meanings: HashMap<Position, Meaning>,
+    /// The style of each cell that has no plain one.
+    pub styles: HashMap<Position, usize>,
+    pub hidden: Hidden,
     pub uncalculated: Vec<Position>,
     /// Formulas whose stored result is an empty string.
     empty_results: Vec<Position>,
@@ -58,9 +66,12 @@ pub struct Notes {
 struct Workbook {
     is_excel_95: bool,
     sheet_offsets: Vec<usize>,
-    formats: HashMap<usize, Meaning>,
-    /// The format of each style.
-    styles: Vec<usize>,
+    formats: HashMap<usize, Style>,
+    /// Whether each font strikes through.
+    fonts: Vec<bool>,
+    /// The font and the format of each style.
+    style_parts: Vec<(usize, usize)>,
+    styles: Vec<Style>,
     /// In characters.
     string_lengths: Vec<u16>,
     cells: usize,
@@ -78,10 +89,11 @@ struct Record {
     continuations: Vec<Range<usize>>,
 }
 
-/// The notes of each sheet, in the order in which the workbook lists them.
-pub fn check(stream: &mut [u8]) -> Result<Vec<Notes>, Refusal> {
+/// The styles, and the notes of each sheet in the order in which the workbook lists them.
+pub fn check(stream: &mut [u8]) -> Result<(Vec<Style>, Vec<Notes>), Refusal> {
     let mut workbook = Workbook::default();
     let mut end = workbook.read_globals(stream)?;
+    workbook.styles = workbook.style_parts.iter().map(|parts| workbook.style(*parts)).collect();
     let mut offsets: Vec<_> = workbook.sheet_offsets.iter().copied().zip(0_usize..).collect();
     offsets.sort_unstable();
     let mut sheets = Vec::new();
@@ -100,7 +112,7 @@ pub fn check(stream: &mut [u8]) -> Result<Vec<Notes>, Refusal> {
             notes.uncalculated.append(&mut notes.empty_results);
         }
     }
-    Ok(sheets.into_iter().map(|(_, notes)| notes).collect())
+    Ok((workbook.styles, sheets.into_iter().map(|(_, notes)| notes).collect()))
 }
 
 impl Workbook {
@@ -119,19 +131,32 @@ impl Workbook {
                     Limit::Sheets.check(self.sheet_offsets.len())?;
                 }
                 STYLE => {
-                    self.styles.push(word(data, 2)?);
-                    Limit::Structure(DEFINITIONS_MAX).check(self.styles.len())?;
+                    self.style_parts.push((word(data, 0)?, word(data, 2)?));
+                    Limit::Structure(DEFINITIONS_MAX).check(self.style_parts.len())?;
                 }
                 FORMAT => {
                     let id = word(data, 0)?;
                     let code = self.format_code(data);
-                    self.formats.insert(id, Meaning::of_format(id as u32, &code));
+                    self.formats.insert(id, Style::of_format(id as u32, &code));
+                }
+                FONT => self.fonts.push(word(data, 2)? & 0x08 != 0),
+                // Early versions have numbers of their own for Mac Roman and Windows-1252.
+                CODE_PAGE if matches!(word(data, 0)?, 0x8000 | 0x8001) => {
+                    let usual: u16 = if word(data, 0)? == 0x8000 { 10_000 } else { 1_252 };
+                    stream[record.data.start..][..2].copy_from_slice(&usual.to_le_bytes());
                 }
                 SHARED_STRINGS => self.string_lengths = string_lengths(stream, &record)?,
                 NAME | EXTERNAL_SHEETS => erase(stream, &record),
                 _ => {}
             }
         }
+    }
+
+    fn style(&self, (font, format): (usize, usize)) -> Style {
+        // No font has the number 4.
+        let is_struck = self.fonts.get(font - usize::from(font > 4)) == Some(&true);
+        let of_format = self.formats.get(&format).cloned();
+        Style { is_struck, ..of_format.unwrap_or_else(|| Style::of_format(format as u32, "")) }
     }
 
     fn format_code(&self, data: &[u8]) -> String {
@@ -182,8 +207,13 @@ impl Workbook {
                 SHARED_LABEL => {
                     let length = self.string_lengths.get(double_word(data, 6)?);
                     self.count_text(usize::from(*length.ok_or_else(damaged)?))?;
+                    self.note_style(position(data)?, word(data, 4)?, notes);
                 }
-                LABEL | RICH_LABEL => self.count_text(word(data, 6)?)?,
+                LABEL | RICH_LABEL => {
+                    self.count_text(word(data, 6)?)?;
+                    self.note_style(position(data)?, word(data, 4)?, notes);
+                }
+                ROW | COLUMNS | WINDOW => note_hidden(record.kind, data, &mut notes.hidden)?,
                 FLAG_OR_ERROR => self.count_text(0)?,
                 FORMULA_STRING => {
                     self.count_text(word(data, 0)?)?;
@@ -216,13 +246,14 @@ impl Workbook {
 
     fn note_cell(&mut self, at: Position, style: usize, notes: &mut Notes) -> Result<(), Refusal> {
         Limit::Cells.add(&mut self.cells, 1)?;
-        let id = self.styles.get(style).copied().unwrap_or(0);
-        let meaning = self.formats.get(&id).copied();
-        let meaning = meaning.unwrap_or_else(|| Meaning::of_format(id as u32, ""));
-        if meaning != Meaning::Plain {
-            notes.meanings.insert(at, meaning);
-        }
+        self.note_style(at, style, notes);
         Ok(())
+    }
+
+    fn note_style(&self, at: Position, style: usize, notes: &mut Notes) {
+        if self.styles.get(style).is_some_and(|it| *it != Style::default()) {
+            notes.styles.insert(at, style);
+        }
     }
 
     /// Returns whether its result follows in a record of its own. Until then it has none.
@@ -243,6 +274,19 @@ impl Workbook {
         notes.uncalculated.extend(is_string.then_some(at));
         Ok(is_string)
     }
+}
+
+fn note_hidden(kind: usize, data: &[u8], hidden: &mut Hidden) -> Result<(), Refusal> {
+    let first = word(data, 0)? as u32;
+    match kind {
+        ROW if word(data, 12)? & 0x20 != 0 => hidden.rows.add(first, 1),
+        COLUMNS if word(data, 8)? & 0x01 != 0 => {
+            hidden.columns.add(first, (word(data, 2)? as u32 + 1).saturating_sub(first));
+        }
+        WINDOW => hidden.zeros = first & 0x10 == 0,
+        _ => {}
+    }
+    Ok(())
 }
 
 fn next_record(stream: &[u8], at: &mut usize) -> Result<Record, Refusal> {

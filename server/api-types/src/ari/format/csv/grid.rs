@@ -6,11 +6,11 @@ use holdfast_engine::money::Currency;
 
 use super::headings::{is_status, meaning, shortened};
 use super::row::is_blank;
-use super::{Column, Reading, Role, Row, values};
+use super::{Column, Party, Reading, Role, Row, UNSEEN_ZERO, values};
 use crate::ari::Refusal;
 use crate::typed;
 
-const PRICE: Role = Role::Field(Column::Price);
+const PRICE: Role = Role::PRICE;
 
 /// Smaller whole numbers may be rooms. Beside a plan, only those that may be nights are in doubt.
 const LEAST_LIKELY_PRICE: i64 = 300;
@@ -33,6 +33,9 @@ impl Row<'_> {
         let (usual, currency) = meaning(text);
         let usual = if usual == Role::Field(Column::Available) { Role::RoomsLeft } else { usual };
         let role = reading.chosen(&shortened(text)).unwrap_or_else(|| reading.settled(text, usual));
+        if role == Role::Unknown && own.is_some() && reading.scope_in(text, true).is_some() {
+            return None;
+        }
         let is_kind = role.is_value() || role == Role::Ignored;
         if own.is_some() {
             return Some(Kind { at, role: if is_kind { role } else { Role::Unknown }, currency });
@@ -48,7 +51,13 @@ impl Row<'_> {
     pub fn next_cell(&self, start: usize) -> Option<usize> {
         let is_value = |at: &usize| {
             self.table.roles[*at] == Role::Cell
-                && !is_blank(self.kind.map_or(PRICE, |kind| kind.role), self.cell(*at))
+                && !is_blank(
+                    self.kind
+                        .map(|kind| kind.role)
+                        .or(self.table.topic.filter(|_| self.cell(*at) == UNSEEN_ZERO))
+                        .unwrap_or(PRICE),
+                    self.cell(*at),
+                )
         };
         (start..self.table.roles.len().min(self.spans.len())).find(is_value)
     }
@@ -56,7 +65,13 @@ impl Row<'_> {
     /// An error is a question to the sender.
     pub fn role_of_cell(&self, at: usize, reading: &Reading) -> Result<Role, Refusal> {
         let text = self.cell(at);
-        let declared = self.kind.map(|kind| kind.role).or(self.table.chosen_kind);
+        let label = self.table.labels.get(&at);
+        let headed = label.and_then(|it| {
+            it.topic().or((it.currency.is_some() || it.scope.party != Party::ANY).then_some(PRICE))
+        });
+        let headed =
+            headed.map(|role| reading.without_doubt(role)).filter(|role| *role != Role::RoomsLeft);
+        let declared = self.kind.map(|kind| kind.role).or(headed).or(self.table.chosen_kind);
         let role = declared.map_or_else(|| self.likely_role(text, reading), Ok)?;
         let has_status = || self.kind.is_some_and(|kind| is_status(self.cell(kind.at)));
         match role {
@@ -75,7 +90,7 @@ impl Row<'_> {
     }
 
     fn likely_role(&self, text: &str, reading: &Reading) -> Result<Role, Refusal> {
-        let whole = typed::plain(text).parse::<i64>().ok();
+        let whole = typed::plain(text).parse::<i64>().ok().filter(|_| !typed::is_signed(text));
         let is_below = |least: i64| whole.is_some_and(|number| number < least);
         let topic = reading.caption.topic;
         if let Some(topic) = topic.filter(|topic| *topic != PRICE) {

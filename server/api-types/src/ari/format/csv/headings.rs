@@ -119,6 +119,7 @@ const HEADINGS: &[(Role, &str)] = &[
     ),
     (Role::Field(Column::ReleaseDays), "release|release period|cut off|cut off days"),
     (Role::Field(Column::ReleaseTime), "cut off time"),
+    (Role::Adults, "occupancy|pax|guests|persons|number of adults|number of guests|จำนวนผู้เข้าพัก"),
     (Role::Kind, "type|field|item|value|data|metric|row|รายการ|ประเภท|ข้อมูล"),
     (
         Role::Ignored,
@@ -141,7 +142,7 @@ const CONDITIONS: &str = "occupan|adult|child|pax|guests|channel|market|segment|
 const MOST_WORDS: usize = 12;
 
 static ROLES: LazyLock<HashMap<String, Role>> = LazyLock::new(|| {
-    let chosen = Role::choosable().filter(|role| *role != Role::Cell);
+    let chosen = Role::choosable().filter(|role| !matches!(role, Role::Cell | Role::Label));
     let fields = chosen.filter_map(|role| Some((key(role.field()?), role)));
     let others =
         HEADINGS.iter().flat_map(|(role, all)| all.split('|').map(move |it| (key(it), *role)));
@@ -183,6 +184,7 @@ pub fn meaning(heading: &str) -> (Role, Option<Currency>) {
 pub fn is_condition(heading: &str) -> bool {
     let heading = key(&shortened(heading));
     CONDITIONS.split('|').any(|word| heading.contains(word))
+        || ["per", "unit", "basis", "ต่อ", "หน่วย"].contains(&heading.as_str())
 }
 
 /// `Open` and `Closed` have one meaning below it, but `Y` or `Active` have not.
@@ -250,7 +252,9 @@ pub fn nearest_fields(heading: &str) -> Vec<&'static str> {
         let shorter = letters.min(known.chars().count());
         shorter >= 4 && strsim::osa_distance(known, &key) <= if shorter < 8 { 1 } else { 2 }
     };
-    let near = ROLES.iter().filter(|(known, role)| **role != Role::Kind && is_near(known));
+    let near = ROLES
+        .iter()
+        .filter(|(known, role)| !matches!(role, Role::Kind | Role::Adults) && is_near(known));
     let mut fields: Vec<_> = near.filter_map(|(_, role)| role.field()).collect();
     fields.sort_unstable();
     fields.dedup();

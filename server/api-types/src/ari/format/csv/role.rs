@@ -15,15 +15,21 @@ pub enum Role {
     Weekday(Day),
     /// Which field the cells of a grid's row are.
     Kind,
-    /// A column of a grid: its heading is a date, a room type or a day of the week.
+    /// A column of a grid: its heading says what its values are for.
     Cell,
     /// "Available Rooms": the allotment, or what is left of it.
     RoomsLeft,
+    /// The number of adults that the row's price is for.
+    Adults,
+    /// Text that may name the row's days, party, plan, room type or dates.
+    Label,
     Ignored,
+    /// Of a title or a sheet: its rows are left out.
+    Skipped,
     Unknown,
 }
 
-const NAMED: [(Role, &str); 11] = [
+const NAMED: [(Role, &str); 13] = [
     (Role::Date, "date"),
     (Role::Open, "open"),
     (Role::Weekday(Day::Mon), "mon"),
@@ -33,11 +39,17 @@ const NAMED: [(Role, &str); 11] = [
     (Role::Weekday(Day::Fri), "fri"),
     (Role::Weekday(Day::Sat), "sat"),
     (Role::Weekday(Day::Sun), "sun"),
+    (Role::Adults, "adults"),
+    (Role::Label, "label"),
     (Role::Kind, "kind"),
     (Role::Cell, "grid"),
 ];
 
 impl Role {
+    pub const PRICE: Self = Self::Field(Column::Price);
+    /// What a column of numbers most likely is.
+    pub const NUMBERS: &[&str] = &["price", "allotment", "min_stay_arrival"];
+
     pub fn choosable() -> impl Iterator<Item = Self> {
         let columns = Column::ALL.iter().filter(|it| **it != Column::Unnamed);
         columns.map(|it| Self::Field(*it)).chain(NAMED.map(|(role, _)| role))
@@ -45,10 +57,11 @@ impl Role {
 
     /// By the name that a sender chooses it with.
     pub fn named(name: &str) -> Option<Self> {
-        if name == Choices::IGNORE {
-            return Some(Self::Ignored);
+        match name {
+            Choices::IGNORE => Some(Self::Ignored),
+            Choices::SKIP => Some(Self::Skipped),
+            _ => Self::choosable().find(|role| role.field() == Some(name)),
         }
-        Self::choosable().find(|role| role.field() == Some(name))
     }
 
     /// Its name, if it is read.

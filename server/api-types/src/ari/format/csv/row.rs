@@ -4,11 +4,13 @@ use std::ops::Range;
 use std::sync::Arc;
 
 use holdfast_engine::ari::LineRefusal;
-use holdfast_engine::money::{Currency, iso4217};
+use holdfast_engine::catalogue::Adjustment;
+use holdfast_engine::money::{Amount, Currency, iso4217};
 
 use super::grid::Kind;
-use super::values::{self, date_range, is_none, is_placeholder};
-use super::{Across, Column, DEFAULT, Reading, Role, Table};
+use super::prices::without_base;
+use super::values::{self, is_none, is_placeholder};
+use super::{Column, DEFAULT, Part, Party, Reading, Role, Table, UNSEEN_ZERO};
 use crate::ari::format::hotels::{Index, is_id};
 use crate::ari::{Line, OccupancyPrice, PriceUnit, Refusal};
 use crate::typed::{self, DecimalMark};
@@ -16,10 +18,12 @@ use crate::typed::{self, DecimalMark};
 /// The cells of one record below a header.
 #[derive(Clone, Copy)]
 pub struct Row<'a> {
-    pub table: &'a Table,
+    pub table: &'a Arc<Table>,
     pub number: u64,
     pub text: &'a str,
     pub spans: &'a [Range<usize>],
+    /// The positions of the cells that are hidden or struck through.
+    pub hidden: &'a [usize],
     /// What its cells hold, in a grid that says so.
     pub kind: Option<Kind>,
     /// Why none of its cells can be read.
@@ -41,15 +45,25 @@ impl<'a> Row<'a> {
         (0..self.spans.len()).filter(|at| !self.spans[*at].is_empty())
     }
 
-    /// Fills an empty line. In a grid, `cell` is the position of its value.
+    /// Fills an empty line.
     pub fn read(
         &self,
-        cell: Option<usize>,
+        part: &mut Part,
         reading: &mut Reading,
         line: &mut Line<'a>,
     ) -> Result<(), Refusal> {
-        self.read_place(cell, reading, line)?;
-        if let Some(currency) = self.stated_currency(reading)? {
+        self.read_place(part, reading, line)?;
+        for &at in &self.table.remarks {
+            // A survey has asked already.
+            let doubt = (!reading.has_survey).then(|| self.doubt_in(at, line, *part, reading));
+            match doubt.flatten() {
+                Some(it) if it.is_question() => return Err(it.refusal.in_column(at + 1)),
+                Some(warning) => reading.doubt(warning.at(None, self.number)),
+                None => {}
+            }
+        }
+        let headed = part.cell.and_then(|at| self.table.labels.get(&at)?.currency);
+        if let Some(currency) = headed.or(self.stated_currency(reading)?) {
             let text = self.field(Column::Currency);
             let code = currency.code();
             line.currency = Some(if text == code { text.into() } else { code.to_owned().into() });
@@ -57,61 +71,49 @@ impl<'a> Row<'a> {
         for &at in self.table.fields.iter().filter(|at| self.table.roles[**at].is_value()) {
             self.read_value(at, self.table.roles[at], reading, line)?;
         }
-        if let Some(at) = cell {
+        if let Some(at) = part.cell {
             let role = self.role_of_cell(at, reading).map_err(|it| it.in_column(at + 1))?;
             self.read_value(at, role, reading, line)?;
         }
-        self.check_stands_alone(reading, line)?;
-        self.identify(reading, line)
+        self.check_stands_alone(line)?;
+        self.identify(reading, line)?;
+        self.complete_price(*part, reading, line)
     }
 
-    /// Reads where a row writes, and how.
-    pub fn read_place(
+    /// The position of the cell that has a line's price.
+    pub fn price_cell(&self, part: Part) -> Option<usize> {
+        part.cell.or(self.table.position(Column::Price)).or(self.table.position(Column::PriceMinor))
+    }
+
+    /// For a price that has a sign, or is that of a party.
+    fn complete_price(
         &self,
-        cell: Option<usize>,
-        reading: &Reading,
+        part: Part,
+        reading: &mut Reading,
         line: &mut Line<'a>,
     ) -> Result<(), Refusal> {
-        let table = self.table;
-        if let Some(fault) = self.fault {
-            return Err(fault.clone());
-        }
-        for &at in table.fields.iter().filter(|at| !table.roles[**at].is_value()) {
-            // In a column of plans, some rows of a grid have a kind instead.
-            if self.kind.is_none_or(|kind| kind.at != at) {
-                let role = table.roles[at];
-                let is_ticked = matches!(role, Role::Weekday(_)) && self.is_tick(at);
-                let text = if is_ticked { "yes" } else { self.cell(at) };
-                set_place(line, role, text, reading).map_err(|it| located(it, role, at))?;
-            }
-        }
-        match &table.sheet {
-            Some(it) if table.is_sheet_room_type => line.room_type = Some(it.name.as_str().into()),
-            Some(it) if table.is_sheet_rate_plan => line.rate_plan = Some(it.name.as_str().into()),
-            _ => {}
-        }
-        let (Some(at), Some(across)) = (cell, table.across) else { return Ok(()) };
-        let heading = table.headings[at].as_str();
-        match across {
-            Across::Dates => set_place(line, Role::Date, heading, reading)
-                .map_err(|it| located(it, Role::Date, at))?,
-            Across::RoomTypes => line.room_type = Some(heading.into()),
-            Across::Weekdays => {
-                let mut days = typed::weekdays(heading).unwrap_or_default();
-                days.retain(|day| line.days.as_ref().is_none_or(|only| only.contains(day)));
-                line.days = Some(days);
-            }
-        }
-        Ok(())
-    }
-
-    /// A cross below a weekday is a tick, unless the row says yes in another way.
-    fn is_tick(&self, at: usize) -> bool {
-        let says_yes = |at: &usize| {
-            matches!(self.table.roles[*at], Role::Weekday(_))
-                && typed::flag(self.cell(*at)) == Some(true)
+        let Some((price, text)) = line.price.zip(self.price_cell(part).map(|at| self.cell(at)))
+        else {
+            return Ok(());
         };
-        self.cell(at).eq_ignore_ascii_case("x") && !self.table.fields.iter().any(says_yes)
+        let by = typed::is_signed(text).then(|| match share(text) {
+            Some(share) => Adjustment::PercentBp(share),
+            None => Adjustment::Absolute(Amount(price)),
+        });
+        // Programs have always had a negative price rejected.
+        if by.is_none() && part.party == Party::ANY && !reading.prices.has_signs
+            || price < 0 && self.table.is_of_program
+        {
+            return Ok(());
+        }
+        let hotel = self.hotel(reading);
+        match hotel.as_ref().and_then(|hotel| hotel.rate_plan(line)) {
+            Some(plan) => reading.prices.complete(line, plan, part.party, by),
+            None if hotel.is_some() => Ok(()),
+            None if by.is_some() => Err(without_base()),
+            None if part.party == Party::ANY => Ok(()),
+            None => Err(LineRefusal::UnknownHotel.into()),
+        }
     }
 
     /// Replaces the names and codes of a line with ids.
@@ -205,6 +207,7 @@ impl<'a> Row<'a> {
             Column::Available => line.available = whole()?,
             Column::Overbook => line.overbook = whole()?,
             Column::OutOfOrder => line.out_of_order = whole()?,
+            Column::Price if share(text).is_some() => line.price = Some(0),
             Column::Price | Column::PriceMinor => {
                 line.price = Some(self.price(column, text, reading, line)?);
             }
@@ -265,53 +268,20 @@ impl<'a> Row<'a> {
 }
 
 /// A dash for rooms may also be the zero of an accounting format.
-pub(super) fn is_blank(role: Role, text: &str) -> bool {
+pub fn is_blank(role: Role, text: &str) -> bool {
     let is_rooms = matches!(role, Role::Field(Column::Allotment | Column::Available));
-    text.is_empty() || !is_rooms && is_placeholder(text)
+    let is_price = matches!(role, Role::Field(Column::Price | Column::PriceMinor));
+    let is_dash =
+        || !text.contains(char::is_numeric) && text.contains('-') && typed::is_number(text);
+    text.is_empty()
+        || !is_rooms && is_placeholder(text)
+        || is_price && (text == UNSEEN_ZERO || is_dash())
 }
 
-fn set_place<'a>(
-    line: &mut Line<'a>,
-    role: Role,
-    text: &'a str,
-    reading: &Reading,
-) -> Result<(), Refusal> {
-    let order = reading.options.dates;
-    match role {
-        _ if text.is_empty() && role.is_date() => {
-            return Err(Refusal::new("field.missing", "", "is missing"));
-        }
-        _ if text.is_empty() => {}
-        Role::Field(Column::Seq) => {
-            line.seq = Some(values::whole(text, reading.options.decimal)?.max(0).cast_unsigned());
-        }
-        Role::Field(Column::HotelName) => line.hotel_name = Some(text.into()),
-        Role::Field(Column::RoomTypeName) => line.room_type_name = Some(text.into()),
-        Role::Field(Column::RatePlanName) => line.rate_plan_name = Some(text.into()),
-        Role::Field(Column::Hotel) => line.hotel = Some(text.into()),
-        Role::Field(Column::RoomType) => line.room_type = Some(text.into()),
-        Role::Field(Column::RatePlan) => line.rate_plan = Some(text.into()),
-        Role::Field(Column::From) => line.from = values::date(text, order)?,
-        Role::Field(Column::To) => line.to = values::date(text, order)?,
-        Role::Date => {
-            let [from, to] = date_range(text);
-            line.from = values::date(from, order)?;
-            line.to = values::date(to, order)?;
-        }
-        Role::Field(Column::Days) => {
-            // The words of JSON explain what is wrong.
-            let days = typed::weekdays(text).map_or_else(|| values::words(text), Ok)?;
-            line.days.get_or_insert_default().extend(days);
-        }
-        Role::Weekday(day) => {
-            let applies = !is_placeholder(text) && values::flag(text)?;
-            line.days.get_or_insert_default().extend(applies.then_some(day));
-        }
-        Role::Field(Column::AsOfVersion) => line.as_of_version = Some(text.into()),
-        Role::Field(Column::OnConflict) => line.on_conflict = Some(values::word(text)?),
-        _ => {}
-    }
-    Ok(())
+/// A percentage with its sign, in basis points.
+fn share(text: &str) -> Option<i32> {
+    (text.ends_with('%') && typed::is_signed(text))
+        .then(|| typed::percent(text).ok()?.try_into().ok())?
 }
 
 fn occupancy_pair(pair: &str) -> Result<(u8, &str), Refusal> {
@@ -332,7 +302,7 @@ fn of_failed_formula(text: &str, refusal: Refusal) -> Refusal {
 }
 
 /// Gives a refusal the column of its cell, unless it is about another field.
-fn located(refusal: Refusal, role: Role, at: usize) -> Refusal {
+pub(super) fn located(refusal: Refusal, role: Role, at: usize) -> Refusal {
     if !refusal.pointer.is_empty() {
         return refusal;
     }

@@ -9,9 +9,12 @@ use super::caption::{Caption, looks_like_values};
 use super::grid::Kind;
 use super::headings::shortened;
 use super::month::TitledMonth;
+use super::stack::{self, Stack};
 use super::table::{SheetStart, without_dates};
-use super::{Across, Cells, Column, Reading, Row, SEPARATORS, SHEET_MARK, Table};
+use super::title::Place;
+use super::{Cells, Doubt, HIDDEN, HIDDEN_MARK, Reading, Role, Row, SEPARATORS, SHEET_MARK, Table};
 use crate::ari::Refusal;
+use crate::ari::format::Choices;
 use crate::ari::format::limits::{TABLES_MAX, TITLE_ROWS_MAX};
 use crate::ari::format::records::Records;
 use crate::ari::format::source::Flow;
@@ -35,6 +38,7 @@ pub struct Scanner {
     /// The row that is most like a header without being one, and the text of the row below it.
     pub candidate: Option<(Table, String)>,
     table: Option<Arc<Table>>,
+    stack: Stack,
     tables: usize,
     titles: usize,
     is_sheet_skipped: bool,
@@ -44,6 +48,7 @@ pub struct Scanner {
     has_short_rows: bool,
     /// Of the current record, as in [`Row`].
     spans: Vec<Range<usize>>,
+    hidden: Vec<usize>,
     kind: Option<Kind>,
     fault: Option<Refusal>,
 }
@@ -56,6 +61,8 @@ impl Scanner {
             sheet: None,
             candidate: None,
             table: None,
+            stack: Stack::default(),
+            hidden: Vec::new(),
             tables: 0,
             titles: 0,
             is_sheet_skipped: false,
@@ -75,7 +82,10 @@ impl Scanner {
                 Flow::Pause => return Flow::Pause,
                 Flow::NeedInput => return Flow::NeedInput,
                 Flow::End(Ok(())) if self.tables == 0 => return Flow::Found(self.no_header()),
-                Flow::End(end) => return Flow::End(end),
+                Flow::End(end) => {
+                    self.settle_footers();
+                    return Flow::End(end);
+                }
             }
             if let Some(scanned) = self.classify() {
                 return Flow::Found(scanned);
@@ -86,10 +96,11 @@ impl Scanner {
     /// The current record, if it is below a header.
     pub fn row(&mut self) -> Option<(Row<'_>, &mut Reading)> {
         let row = Row {
-            table: self.table.as_deref()?,
+            table: self.table.as_ref()?,
             number: self.records.current.number,
             text: &self.records.current.text,
             spans: &self.spans,
+            hidden: &self.hidden,
             kind: self.kind,
             fault: self.fault.as_ref(),
         };
@@ -119,14 +130,37 @@ impl Scanner {
         }
     }
 
+    fn settle_footers(&mut self) {
+        let table = self.table.as_deref().filter(|_| self.reading.caption.has_rows);
+        self.reading.settle_titles(table.map_or(Place::Alone, Place::Below));
+        self.stack.clear();
+    }
+
+    /// The cells of the current record.
+    pub fn cells(&self) -> impl Iterator<Item = &str> {
+        self.spans.iter().map(|span| &self.records.current.text[span.clone()])
+    }
+
+    fn note_title(&mut self) {
+        let text = stack::title(&Vec::from_iter(self.cells()));
+        self.reading.note_title(&text, self.sheet.as_ref(), self.records.current.number);
+        if self.reading.caption.pending.len() > TITLE_ROWS_MAX + 1 {
+            self.settle_footers();
+        }
+    }
+
     fn begin_sheet(&mut self, sheet: SheetStart) {
+        self.settle_footers();
         let is_it = |chosen: &String| chosen.trim().eq_ignore_ascii_case(&sheet.name);
         self.is_sheet_skipped = !self.reading.sheet.as_ref().is_none_or(is_it);
         self.has_chosen_sheet |= !self.is_sheet_skipped;
-        self.reading.caption = Caption::default();
-        // A room type's name says nothing about the values.
-        if !self.reading.is_room_type(&sheet.name) {
-            self.reading.note_title(&sheet.name);
+        self.reading.set_caption(Caption::default());
+        if self.reading.sheet.is_none()
+            && self.reading.answer(&shortened(&sheet.name), &[Choices::SKIP]).is_some()
+        {
+            self.is_sheet_skipped = true;
+        } else if !self.is_sheet_skipped {
+            self.reading.note_title(&sheet.name, Some(&sheet), sheet.number);
         }
         self.sheet = Some(sheet);
         self.table = None;
@@ -141,7 +175,7 @@ impl Scanner {
             return Some(Scanned::Row);
         }
         let (row, reading) = self.row()?;
-        if row.table.across.is_some() {
+        if row.table.is_grid() {
             self.kind = row.find_kind(reading);
         }
         if !self.reading.options.is_line_by_line {
@@ -149,6 +183,16 @@ impl Scanner {
             if let Some(other) = self.other_than_values() {
                 return Some(other);
             }
+        }
+        self.stack.clear();
+        if let Some(table) =
+            self.table.as_deref().filter(|_| !self.reading.caption.pending.is_empty())
+        {
+            self.reading.settle_titles(Place::Above(table));
+        }
+        self.reading.caption.has_rows = true;
+        if self.reading.caption.is_skipping() {
+            return Some(Scanned::Skipped);
         }
         let may_be_cut = self.records.current.is_unterminated && !self.has_short_rows;
         let (row, reading) = self.row()?;
@@ -164,16 +208,26 @@ impl Scanner {
         let is_dated = row.has_values_for_sure();
         let is_foreign_header = row.is_foreign_header(reading);
         if !is_dated || is_foreign_header {
-            if row.repeats_header() {
+            // Under a new title, the same headings may be other dates.
+            let is_repeated = row.repeats_header()
+                && (!row.table.is_grid() || reading.caption.pending.is_empty());
+            if is_repeated
+                || row.table.has_nights_across()
+                    && row.next_cell(0).is_some()
+                    && row.has_only_weekdays()
+            {
                 return Some(Scanned::Skipped);
             }
-            let is_grid = row.table.across == Some(Across::Dates);
+            let is_grid = !row.table.has_dated_rows();
             let separator = row.table.separator;
-            let next = self.read_table(separator);
+            self.stack.push(self.records.current.number, &self.records.current.text, &self.reading);
+            let (next, caption) =
+                self.stack.header(separator, self.sheet.as_ref(), &mut self.reading)?;
             // In a list, dates side by side are more likely a row that has lost its other cells.
-            let is_labelled = next.known() > next.cells.len();
-            if next.is_header() && (is_grid || is_labelled) {
-                return Some(self.begin_table(next));
+            let is_labelled = next.known() > next.cells.len() || !next.has_nights_across();
+            let (row, reading) = self.row()?;
+            if next.is_header() && (is_grid || is_labelled) && !row.is_named(reading) {
+                return Some(self.begin_table(next, caption));
             }
         }
         let (row, reading) = self.row()?;
@@ -184,12 +238,11 @@ impl Scanner {
         if !row.is_skipped(is_dated, reading) {
             return None;
         }
-        if row.filled().nth(1).is_none() && !reading.is_room_type(row.cell(row.filled().next()?)) {
-            reading.note_title(row.text);
+        if !is_dated && row.is_title(reading) {
+            self.note_title();
+        } else {
+            self.stack.clear();
         }
-        // A row of units below the header.
-        let unit = typed::currency(row.field(Column::Price));
-        reading.caption.currency = unit.or(reading.caption.currency);
         Some(Scanned::Skipped)
     }
 
@@ -207,22 +260,28 @@ impl Scanner {
         let is_text = !self.reading.options.is_workbook;
         let others = self.hinted.into_iter().chain(*b"|\t;").filter(|_| is_text);
         let mut tables = Vec::new();
+        self.stack.push(self.records.current.number, &text, &self.reading);
         for separator in others.chain(*b",") {
             if self.split(separator).is_ok() {
-                tables.push(self.read_table(separator));
+                tables.extend(self.stack.header(separator, self.sheet.as_ref(), &mut self.reading));
             }
         }
-        let best = tables.into_iter().max_by_key(|it| (it.is_header(), likeness(it)));
+        let best = tables
+            .into_iter()
+            .max_by_key(|(it, _)| (it.is_header(), likeness(it), it.headings.len()));
+        if best.as_ref().is_none_or(|(table, _)| self.split(table.separator).is_err()) {
+            self.spans = Vec::from_iter(Some(0..text.len()));
+        }
         match best {
-            Some(table) if table.is_header() => Some(self.begin_table(table)),
-            other => Some(self.title(other, text)),
+            Some((table, caption)) if table.is_header() => Some(self.begin_table(table, caption)),
+            other => Some(self.title(other.map(|(table, _)| table), text)),
         }
     }
 
     fn title(&mut self, table: Option<Table>, text: String) -> Scanned {
         let start = self.sheet.as_ref().map_or(0, |sheet| sheet.number);
         let is_values = looks_like_values(&text);
-        self.reading.note_title(&text);
+        self.note_title();
         self.titles += 1;
         let mut is_better = true;
         if let Some((best, below)) = &mut self.candidate {
@@ -238,7 +297,8 @@ impl Scanner {
                 |it: &Table| likeness(it) > likeness(best) || !is_near && it.known() >= 2;
             is_better = table.as_ref().is_some_and(is_rival);
         }
-        if is_better && !is_values {
+        let has_prices = table.as_ref().is_some_and(|it| stack::has_amount(&it.headings));
+        if is_better && !is_values && !(has_prices && self.candidate.is_some()) {
             self.candidate = table.map(|table| (table, String::new()));
         }
         if self.titles > TITLE_ROWS_MAX {
@@ -250,7 +310,7 @@ impl Scanner {
         Scanned::Skipped
     }
 
-    fn begin_table(&mut self, table: Table) -> Scanned {
+    fn begin_table(&mut self, table: Table, caption: Caption) -> Scanned {
         self.tables += 1;
         if self.tables > TABLES_MAX {
             let detail = message!("A file has at most {most} headers.", most = TABLES_MAX);
@@ -261,6 +321,7 @@ impl Scanner {
         }
         self.records.shape = Some((table.separator, table.roles.len()));
         self.candidate = None;
+        self.reading.set_caption(caption);
         self.reading.caption.month = TitledMonth::default();
         let table = Arc::new(table);
         self.table = Some(Arc::clone(&table));
@@ -283,30 +344,36 @@ impl Scanner {
         let Some((table, _)) = &self.candidate else {
             return Scanned::Refused(1, if self.titles == 0 { empty() } else { missing() });
         };
-        let refusal = table.first_unknown().or_else(|| table.fault.clone());
+        let refusal = table
+            .first_unknown()
+            .or_else(|| table.missing(&self.reading.caption.scope))
+            .or_else(|| table.fault.clone());
         let mut refusal = refusal.unwrap_or_else(missing);
         Scanned::Refused(table.place(table.number, &mut refusal), refusal)
-    }
-
-    /// The current record as a header.
-    fn read_table(&mut self, separator: u8) -> Table {
-        let record = &self.records.current;
-        let mut cells: Vec<_> = self.spans.iter().map(|span| &record.text[span.clone()]).collect();
-        let dates = self.reading.caption.month.dates(&cells);
-        for (cell, date) in cells.iter_mut().zip(&dates) {
-            if let Some(date) = date {
-                *cell = date.as_str();
-            }
-        }
-        Table::read(&cells, separator, record.number, self.sheet.clone(), &mut self.reading)
     }
 
     fn split(&mut self, separator: u8) -> Result<(), Refusal> {
         let text = self.records.current.text.as_str();
         self.spans.clear();
+        self.hidden.clear();
         for cell in Cells::new(text, separator) {
-            let cell =
+            let mut cell =
                 cell.map_err(|quote| Refusal::from(quote).in_column(self.spans.len() + 1))?;
+            if self.reading.options.is_workbook
+                && let Some(hidden) = cell.strip_prefix(HIDDEN_MARK)
+            {
+                cell = hidden.trim_ascii();
+                match self.reading.answer(HIDDEN, Doubt::IGNORE_OR_SKIP) {
+                    // Without its label, a visible value would apply to more.
+                    Some(Role::Skipped)
+                        if self.table.as_ref().is_some_and(|it| it.is_value(self.spans.len())) =>
+                    {
+                        cell = &cell[..0];
+                    }
+                    Some(_) => {}
+                    None => self.hidden.push(self.spans.len()),
+                }
+            }
             let start = cell.as_ptr().addr() - text.as_ptr().addr();
             let is_invisible = cell.bytes().next().is_some_and(|byte| !byte.is_ascii())
                 && typed::plain(cell).is_empty();

@@ -8,7 +8,8 @@ use super::caption::{is_total, looks_like_values};
 use super::headings::meaning;
 use super::month::lacks_year;
 use super::row::is_blank;
-use super::{Across, Column, Reading, Role, Row, values};
+use super::stack::has_amount;
+use super::{Column, Reading, Role, Row, values};
 use crate::ari::format::hotels::is_id;
 use crate::ari::format::limits::LABEL_BYTES_MAX;
 use crate::ari::{Line, Refusal};
@@ -17,13 +18,38 @@ use crate::{message, typed};
 impl Row<'_> {
     /// Whether it surely is no header. This is all that most rows pay for.
     pub(super) fn has_values_for_sure(&self) -> bool {
-        if self.table.across == Some(Across::Dates) {
-            let first = self.next_cell(0).map(|at| self.cell(at));
+        if !self.table.has_dated_rows() {
+            let first = self.filled().find(|at| self.table.is_value(*at)).map(|at| self.cell(at));
             return first.is_some_and(|it| typed::is_number(it) && !typed::is_date(it));
         }
         let from = self.field(Column::From);
-        from.starts_with(|it: char| it.is_ascii_digit()) && self.filled().nth(1).is_some()
-            || typed::is_date(values::date_range(from)[0])
+        let is_date = || typed::is_date(values::date_range(from)[0]);
+        if self.filled().nth(1).is_none() {
+            return is_date();
+        }
+        let has_number = |at: usize| self.table.is_value(at) && typed::is_number(self.cell(at));
+        let is_plain = from.starts_with(|it: char| it.is_ascii_digit()) || is_date();
+        // The next header may have seasons where this table has dates.
+        let is_heading = || {
+            self.table
+                .position(Column::RoomType)
+                .is_some_and(|at| self.cell(at) == self.table.headings[at])
+        };
+        is_plain && (!is_heading() || self.filled().any(has_number))
+    }
+
+    /// Whether it has a room type in the column for those, and so is no header.
+    pub(super) fn is_named(&self, reading: &mut Reading) -> bool {
+        let room_type = self.field(Column::RoomType);
+        is_id(room_type) || reading.is_room_type(room_type) && meaning(room_type).0 == Role::Unknown
+    }
+
+    /// Whether a skipped row may say something about other rows, as a total does not.
+    pub(super) fn is_title(&self, reading: &mut Reading) -> bool {
+        let mut cells = self.filled().map(|at| self.cell(at));
+        let is_own = self.kind.is_some()
+            || self.is_named(reading) && !self.filled().any(|at| self.table.remarks.contains(&at));
+        self.filled().nth(1).is_none() || !is_own && !cells.any(is_total)
     }
 
     pub(super) fn repeats_header(&self) -> bool {
@@ -36,9 +62,11 @@ impl Row<'_> {
     pub(super) fn is_foreign_header(&self, reading: &mut Reading) -> bool {
         let heading = |at: usize| self.table.headings[at].as_str();
         let repeats = |at: usize| !heading(at).is_empty() && heading(at) == self.cell(at);
-        self.table.across == Some(Across::Dates)
+        self.table.is_grid()
+            && !self.table.has_dated_rows()
             && self.next_cell(0).is_some()
             && (self.table.position(Column::RoomType).is_some_and(repeats)
+                && self.table.has_nights_across()
                 && !self.has_only_weekdays()
                 || self.number > self.table.number + 1 && self.has_only_days(reading))
     }
@@ -49,11 +77,15 @@ impl Row<'_> {
         let cells: Vec<_> = filled.map(|at| self.cell(at)).collect();
         let is_count = cells.len() >= 3
             && cells.iter().zip(1_usize..).all(|(cell, day)| cell.parse::<usize>() == Ok(day))
-            && !self.table.is_sheet_room_type
+            && self.table.has_part("room_type")
             && self
                 .hotel(reading)
                 .is_some_and(|hotel| !self.filled().any(|at| hotel.has_room_type(self.cell(at))));
-        self.kind.is_none() && (is_count || cells.iter().all(|it| lacks_year(it)))
+        self.kind.is_none()
+            && (is_count
+                || cells.iter().all(|it| {
+                    lacks_year(it) || !typed::is_number(it) && reading.label(it, true).lacks_year
+                }))
     }
 
     /// Whether it is a title, a total, a footer, or has nothing to write.
@@ -64,11 +96,14 @@ impl Row<'_> {
             (role(*at).is_value() || matches!(role(*at), Role::Cell | Role::Unknown))
                 && !is_blank(role(*at), self.cell(*at))
         };
-        let is_grid = table.across == Some(Across::Dates);
+        let is_grid = !table.has_dated_rows();
         if is_dated && !is_grid {
             // A stream answers for each of its lines.
             let may_skip = reading.has_survey && table.position(Column::Seq).is_none();
-            return may_skip && table.has_values() && !self.filled().any(|at| is_value(&at));
+            return may_skip
+                && table.has_values()
+                && !self.filled().any(|at| is_value(&at))
+                && !has_amount(&[self.field(Column::From)]);
         }
         if typed::is_number(self.field(Column::Seq)) {
             return false;
@@ -76,7 +111,8 @@ impl Row<'_> {
         let Some(first) = self.filled().next() else { return true };
         let label = self.cell(first);
         if self.filled().nth(1).is_none() {
-            return !(looks_like_values(label) || is_grid && typed::is_number(label));
+            return !(looks_like_values(label)
+                || is_grid && table.is_value(first) && typed::is_number(label));
         }
         let room_type = self.field(Column::RoomType);
         let label = if is_total(room_type) { room_type } else { label };
@@ -91,7 +127,9 @@ impl Row<'_> {
         }
         let is_readable = |at: usize| {
             let text = self.cell(at);
-            typed::is_number(text) || typed::flag(text).or(values::is_closed(text)).is_some()
+            typed::is_number(text)
+                || typed::percent(text).is_ok()
+                || typed::flag(text).or(values::is_closed(text)).is_some()
         };
         let has_values = self.filled().filter(is_value).any(is_readable);
         if is_grid {
@@ -99,7 +137,6 @@ impl Row<'_> {
             let is_meant = is_room_type || self.kind.is_some_and(|kind| kind.role.is_value());
             return self.kind.is_some_and(|kind| kind.role == Role::Ignored)
                 || !self.filled().any(|at| is_value(&at))
-                || self.has_only_weekdays()
                 || !(has_values || is_meant || self.filled().any(|at| is_id(self.cell(at))));
         }
         let is_placed = self.filled().any(|at| role(at).is_target() || role(at).is_date());
@@ -109,7 +146,7 @@ impl Row<'_> {
         !(is_meant || has_values && is_placed)
     }
 
-    fn has_only_weekdays(&self) -> bool {
+    pub(super) fn has_only_weekdays(&self) -> bool {
         let cells = self.table.cells.iter().map(|at| self.cell(*at));
         cells.filter(|it| !it.is_empty()).all(|it| typed::weekdays(it).is_some())
     }
@@ -138,19 +175,15 @@ impl Row<'_> {
         }
         // Each cell of a grid reads them again.
         let is_long = |at: &usize| self.cell(*at).len() > LABEL_BYTES_MAX;
-        if table.across.is_some() && table.fields.iter().any(is_long) {
+        if table.is_grid() && table.fields.iter().any(is_long) {
             let detail = message!("A label has at most {most} bytes.", most = LABEL_BYTES_MAX);
             return Err(Refusal::new("ari.line_too_long", "", detail));
         }
         Ok(())
     }
 
-    /// Refuses a row that relies on the cell or the title above it to say where it applies.
-    pub(super) fn check_stands_alone(
-        &self,
-        reading: &Reading,
-        line: &Line<'_>,
-    ) -> Result<(), Refusal> {
+    /// Refuses a row that relies on the cell above it to say where it applies.
+    pub(super) fn check_stands_alone(&self, line: &Line<'_>) -> Result<(), Refusal> {
         if line.room_type.is_none() && line.room_type_name.is_none() && line.hotel.is_none() {
             let detail = "The row has no room type. An empty cell does not repeat the one above \
                           it: fill it in, or upload the workbook with its merged cells.";
@@ -159,25 +192,6 @@ impl Row<'_> {
                 "/room_type",
                 detail,
             ));
-        }
-        if reading.caption.names_rate_plan
-            && self.table.position(Column::RatePlan).is_none()
-            && line.rate_plan.is_none()
-            && line.rate_plan_name.is_none()
-            && (line.needs_rate_plan() || line.closed.is_some())
-        {
-            let detail = "A title above names a rate plan, but the row does not. Add a column \
-                          `Rate Plan`, or remove the title.";
-            return Err(Refusal::new(LineRefusal::NeedsRatePlan.name(), "/rate_plan", detail));
-        }
-        // Six nights are neither all of a weekend, nor all between two.
-        if reading.caption.names_part_of_week
-            && line.days.is_none()
-            && line.nights().is_ok_and(|(from, to, _)| to >= from.plus(5))
-        {
-            let detail = "A title above names a part of the week, but the row covers all of it. \
-                          Add a column `Days`, or remove the title.";
-            return Err(Refusal::new("field.missing", "/days", detail));
         }
         Ok(())
     }

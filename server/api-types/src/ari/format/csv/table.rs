@@ -1,30 +1,28 @@
 //! A header: what each column means, and whether the table is a list or a grid.
 
+mod arrange;
+
+use std::collections::{BTreeMap, HashSet};
+use std::sync::Arc;
+
 use holdfast_engine::money::Currency;
 
-use super::caption::{is_total, named_currency};
-use super::headings::{is_status, key, meaning, shortened};
+use super::doubt::Doubt;
+use super::headings::{meaning, shortened};
+use super::label::Label;
 use super::month::lacks_year;
 use super::row::no_currency;
+use super::scope::Scope;
 use super::{Column, Reading, Role};
+use crate::ari::format::Choices;
 use crate::ari::format::limits::COLUMNS_MAX;
 use crate::ari::{PriceUnit, Refusal};
+use crate::typed::Period;
 use crate::{message, typed};
-
-const ROOM_TYPE: Role = Role::Field(Column::RoomType);
-const RATE_PLAN: Role = Role::Field(Column::RatePlan);
 
 /// What is left of a byte order mark when a spreadsheet has opened UTF-8 as Windows-1252 or as
 /// Windows-874. The ids of an export are still right then.
 const GARBLED_MARKS: [&str; 2] = ["ï»¿", "๏ปฟ"];
-
-/// What the columns of a grid stand for.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Across {
-    Dates,
-    RoomTypes,
-    Weekdays,
-}
 
 #[derive(Debug, Clone)]
 pub struct SheetStart {
@@ -38,6 +36,8 @@ pub struct SheetStart {
 pub struct Table {
     /// The number of the header's record.
     pub number: u64,
+    /// The records that the header has, of which that is the last.
+    pub rows: usize,
     pub sheet: Option<SheetStart>,
     pub separator: u8,
     pub headings: Vec<String>,
@@ -46,12 +46,16 @@ pub struct Table {
     pub fields: Vec<usize>,
     /// Those of the cells of a grid.
     pub cells: Vec<usize>,
-    pub across: Option<Across>,
+    /// What the heading of each of those says, by its position. So have unknown ones with a scope.
+    pub labels: BTreeMap<usize, Arc<Label>>,
+    /// The positions of the columns that are not read, although nobody has chosen that.
+    pub remarks: Vec<usize>,
     /// The field that the sender has chosen for the cells of a grid.
     pub chosen_kind: Option<Role>,
-    /// What the sheet's name stands for, in a table that has no such column.
-    pub is_sheet_room_type: bool,
-    pub is_sheet_rate_plan: bool,
+    /// That, or else the one that its titles speak of.
+    pub topic: Option<Role>,
+    /// All its headings are the names of fields.
+    pub is_of_program: bool,
     /// The position of a column that is read as `open` as long as it says "Open" or "Closed".
     pub status: Option<usize>,
     /// The currency that a heading names.
@@ -84,9 +88,7 @@ impl Table {
             table.headings.push(heading.to_owned());
             let chosen = reading.chosen(&table.label(at));
             if typed::is_date(heading) && chosen != Some(Role::Ignored) {
-                table.across = Some(Across::Dates);
-                table.chosen_kind = table.chosen_kind.or(chosen.filter(|it| it.is_value()));
-                table.roles.push(Role::Cell);
+                table.roles.push(Role::Unknown);
                 continue;
             }
             let (mut role, currency) = meaning(heading);
@@ -99,25 +101,17 @@ impl Table {
             }
             let role = chosen.unwrap_or_else(|| reading.settled(heading, role));
             if matches!(role, Role::Field(column) if column.unit().is_some()) {
-                table.currency = table.currency.or(currency).or_else(|| named_currency(heading));
+                table.currency =
+                    table.currency.or(currency).or_else(|| reading.label(heading, true).currency);
             }
             table.roles.push(role);
         }
-        if table.across.is_some() {
-            table.arrange_grid();
-        } else {
-            table.arrange_list(reading);
-        }
-        table.pair_ids_with_names();
-        if let Some(sheet) = &table.sheet
-            && let Some(hotel) = reading.context.hotels.find("", "")
-        {
-            let names_plan = table.has(RATE_PLAN) || table.has(Role::Field(Column::RatePlanName));
-            let names_room_type = table.names_room_type();
-            table.is_sheet_room_type = !names_room_type && hotel.has_room_type(&sheet.name);
-            table.is_sheet_rate_plan =
-                names_room_type && !names_plan && hotel.has_rate_plan(&sheet.name);
-        }
+        table.is_of_program = table
+            .headings
+            .iter()
+            .all(|it| Column::named(it).is_some_and(|column| column.name() == it));
+        table.arrange(reading);
+        table.topic = table.chosen_kind.or(reading.caption.topic);
         let indexed = table.index().and_then(|()| table.check_complete(reading));
         table.fault = table.fault.take().or(indexed.err());
         table
@@ -143,8 +137,14 @@ impl Table {
         self.fields.iter().chain(&self.cells).filter(is_known).count()
     }
 
+    /// Released programs send notes beside the names of fields, and are not asked about them.
+    pub fn has_free_notes(&self, reading: &Reading) -> bool {
+        let is_field = |at: &usize| self.roles[*at].field() == Some(&self.headings[*at]);
+        !reading.context.is_strict && !self.is_grid() && self.fields.iter().all(is_field)
+    }
+
     pub fn has_values(&self) -> bool {
-        self.across.is_some() || self.fields.iter().any(|at| self.roles[*at].is_value())
+        self.is_grid() || self.fields.iter().any(|at| self.roles[*at].is_value())
     }
 
     /// Whether it has targets or values, as a table of seasons has not.
@@ -152,21 +152,87 @@ impl Table {
         self.has_values() || self.roles.iter().any(|role| role.is_target())
     }
 
+    pub fn is_value(&self, at: usize) -> bool {
+        self.roles.get(at).is_some_and(|role| role.is_value() || *role == Role::Cell)
+    }
+
+    pub fn is_grid(&self) -> bool {
+        !self.cells.is_empty()
+    }
+
+    pub fn has_dated_rows(&self) -> bool {
+        self.position(Column::From).or(self.position(Column::To)).is_some()
+    }
+
+    /// Whether each column of its grid is one night.
+    pub fn has_nights_across(&self) -> bool {
+        let label = self.cells.first().and_then(|at| self.labels.get(at));
+        label.is_some_and(|it| it.scope.periods.first().is_some_and(Period::is_one_night))
+    }
+
+    /// Whether its columns or its headings have this [part](super::scope::Scope::parts) of a scope.
+    pub fn has_part(&self, part: &str) -> bool {
+        let is_it = |role: &Role| match role {
+            Role::Field(Column::RoomTypeName) => part == "room_type",
+            Role::Field(Column::RatePlanName) => part == "rate_plan",
+            Role::Weekday(_) => part == "days",
+            _ => role.field() == Some(part) || role.is_date() && part == "date",
+        };
+        self.roles.iter().any(is_it) || self.has_across(part)
+    }
+
+    fn has_across(&self, part: &str) -> bool {
+        self.labels.values().any(|label| label.scope.parts().any(|it| it == part))
+    }
+
     /// False for titles such as `Valid from, 1/8/2027, to, 31/8/2027`, and for rows of values.
     pub fn is_header(&self) -> bool {
-        let is_unknown = |at: &usize| self.roles[*at] == Role::Unknown;
-        let mut unknown = (0..self.roles.len()).filter(is_unknown).map(|at| &self.headings[at]);
+        let written = || self.roles.iter().zip(&self.headings).filter(|(_, it)| !it.is_empty());
+        let unknown = || written().filter(|(role, _)| **role == Role::Unknown).map(|(_, it)| it);
         let has_dates = self.roles.iter().any(|role| role.is_date());
-        if self.across == Some(Across::Dates) {
-            let unknown = unknown.filter(|it| !it.is_empty()).count();
-            let is_labelled = self.fields.iter().any(|at| !self.headings[*at].is_empty());
-            let least = if unknown > 0 { 3 } else { 1 + usize::from(!is_labelled) };
+        let has_numbers = unknown().any(|it| typed::is_number(it));
+        let is_labelled = self.fields.iter().any(|at| !self.headings[*at].is_empty());
+        if self.has_nights_across() {
+            let least = if unknown().next().is_some() { 3 } else { 1 + usize::from(!is_labelled) };
             return !has_dates && self.cells.len() >= least;
         }
-        has_dates
-            && self.known() >= 2
-            && self.is_about_rooms()
-            && !unknown.any(|it| typed::is_number(it))
+        // "Room, Garden Villa" and "Period, May 2027" are titles.
+        let has_values = self.has_values() || !self.labels.is_empty();
+        let is_table = if has_dates {
+            self.known() + self.labels.len() >= 2 + self.cells.len()
+                && (self.is_about_rooms() || has_values)
+        } else {
+            has_values
+                && (self
+                    .fields
+                    .iter()
+                    .any(|at| !self.roles[*at].is_value() && !self.headings[*at].is_empty())
+                    || self.cells.len() >= 2
+                        && self.cells.len() + unknown().count() == self.labels.len())
+        };
+        is_table && !has_numbers && !unknown().any(|it| typed::is_date(it))
+    }
+
+    /// The fault of a table that has no room type or no dates, not even from its titles.
+    pub fn missing(&self, titles: &Scope) -> Option<Refusal> {
+        let has = |column| self.position(column).is_some();
+        let has_target = has(Column::Hotel)
+            || self.has_part("room_type")
+            || self.has(Role::Label)
+            || titles.room_type.is_some();
+        let has_periods = !self.has_dated_rows()
+            && (self.has_across("date") || self.has(Role::Label) || !titles.periods.is_empty());
+        let mut dates =
+            [Column::From, Column::To].into_iter().filter(|it| !has(*it) && !has_periods);
+        let column = if has_target { dates.next()? } else { Column::RoomType };
+        let detail = match column {
+            Column::From if !self.has_dated_rows() => "The table has no dates. Write them with their year in a column, a heading or a title.".into(),
+            _ => message!("The header lacks the column `{name}`.", name = column.name()),
+        };
+        Some(
+            Refusal::new("csv.missing_header", &column.pointer(), detail)
+                .in_column(self.roles.len() + 1),
+        )
     }
 
     /// The refusal of the first column whose meaning only a survey or the sender can tell.
@@ -180,118 +246,36 @@ impl Table {
         if is_day && !self.roles.iter().any(|role| role.is_date()) {
             return Some(without_dates().in_column(at + 1));
         }
-        Some(self.roles[at].question(&self.label(at)).in_column(at + 1))
+        Some(self.question(at, &Label::read(&self.label(at), Default::default())))
+    }
+
+    /// Asks what a column means, whose heading says `label`.
+    pub fn question(&self, at: usize, label: &Label) -> Refusal {
+        let name = self.label(at);
+        let unknown = self.roles[at].question(&name);
+        let detail = if label.lacks_dates() && !self.has_dated_rows() {
+            message!(
+                "The nights of the column `{name}` are unknown. Write their dates with the year, in its heading or as your answer.",
+                name
+            )
+        } else if label.is_extra || label.has_unit {
+            message!(
+                "The column `{name}` may not have the price of a room for one night. Choose to ignore it, or what it means. A surcharge needs a sign, as in `+900`.",
+                name
+            )
+        } else {
+            return unknown.in_column(at + 1);
+        };
+        Refusal::new(&unknown.code, &unknown.pointer, detail).in_column(at + 1)
     }
 
     /// The number of a record as a row of the sheet. It also names the sheet in the refusal.
     pub fn place(&self, number: u64, refusal: &mut Refusal) -> u64 {
-        let Some(sheet) = &self.sheet else { return number };
-        let name = shortened(&sheet.name);
-        refusal.message = message!("Sheet `{name}`: {@why}", name, why = refusal.message);
-        refusal.detail = refusal.message.to_string();
-        number.saturating_sub(sheet.number)
+        place(self.sheet.as_ref(), number, refusal)
     }
 
     fn has(&self, role: Role) -> bool {
         self.roles.contains(&role)
-    }
-
-    fn names_room_type(&self) -> bool {
-        self.has(ROOM_TYPE)
-            || self.has(Role::Field(Column::RoomTypeName))
-            || self.across == Some(Across::RoomTypes)
-    }
-
-    fn replace(&mut self, is_old: impl Fn(Role, &str) -> bool, new: Role) {
-        for (role, heading) in self.roles.iter_mut().zip(&self.headings) {
-            if is_old(*role, heading) {
-                *role = new;
-            }
-        }
-    }
-
-    /// The labels left of the dates often have no heading, or one that is about the dates.
-    fn arrange_grid(&mut self) {
-        let labels = self.roles.iter().position(|role| *role == Role::Cell).unwrap_or(0);
-        // Before a heading, columns without one are only a margin.
-        let margin = self.headings[..labels].iter().position(|it| !it.is_empty()).unwrap_or(0);
-        for at in margin..labels {
-            let is_blank = self.headings[at].is_empty() && self.roles[at] == Role::Unknown;
-            let is_corner =
-                matches!(self.roles[at], Role::Date | Role::Kind | Role::Field(Column::Allotment));
-            if (is_blank || is_corner) && !self.names_room_type() {
-                self.roles[at] = ROOM_TYPE;
-            } else if is_blank || self.roles[at] == Role::Date {
-                let free = [RATE_PLAN, Role::Kind].into_iter().find(|role| !self.has(*role));
-                self.roles[at] = free.unwrap_or(Role::Unknown);
-            }
-        }
-        self.replace(|role, heading| role != Role::Cell && is_total(heading), Role::Ignored);
-    }
-
-    fn arrange_list(&mut self, reading: &mut Reading) {
-        let from = Role::Field(Column::From);
-        if !self.has(from) && !self.has(Role::Date) {
-            let is_day = |heading: &str| ["day", "วัน"].contains(&key(heading).as_str());
-            self.replace(|role, it| role == Role::Field(Column::Days) && is_day(it), Role::Date);
-        }
-        if !self.has(from) && self.has(Role::Field(Column::To)) {
-            self.replace(|role, _| role == Role::Date, from);
-        }
-        let has_values = self.roles.iter().any(|role| role.is_value());
-        if !self.names_room_type() {
-            for (role, heading) in self.roles.iter_mut().zip(&self.headings) {
-                if *role == Role::Unknown && !has_values && reading.is_room_type(heading) {
-                    *role = Role::Cell;
-                }
-            }
-            self.across = self.has(Role::Cell).then_some(Across::RoomTypes);
-        } else if !has_values {
-            self.replace(|role, _| matches!(role, Role::Weekday(_)), Role::Cell);
-            self.across = self.has(Role::Cell).then_some(Across::Weekdays);
-        }
-        if self.across.is_some() {
-            self.replace(|role, heading| role != Role::Cell && is_total(heading), Role::Ignored);
-        } else {
-            self.replace(|role, _| matches!(role, Role::Kind | Role::Cell), Role::Unknown);
-            self.find_status();
-        }
-    }
-
-    fn find_status(&mut self) {
-        if self.has(Role::Open) || self.has(Role::Field(Column::Closed)) {
-            return;
-        }
-        let mut columns = self.roles.iter().zip(&self.headings);
-        self.status = columns.position(|(role, it)| *role == Role::Unknown && is_status(it));
-        if let Some(at) = self.status {
-            self.roles[at] = Role::Open;
-        }
-    }
-
-    /// Of `Room Code` and `Room Type`, the second is the name. Alone, `Room Name` selects.
-    fn pair_ids_with_names(&mut self) {
-        let is_code = |heading: &str| {
-            let key = key(heading);
-            key.ends_with("id")
-                || key.ends_with("code")
-                || key.starts_with("รหัส")
-                || matches!(heading, "room_type" | "rate_plan")
-        };
-        for (id, name) in [
-            (Column::Hotel, Column::HotelName),
-            (Column::RoomType, Column::RoomTypeName),
-            (Column::RatePlan, Column::RatePlanName),
-        ] {
-            let selects = Role::Field(id);
-            let checks = Role::Field(name);
-            let mut columns = self.roles.iter().zip(&self.headings);
-            if columns.any(|(role, heading)| *role == selects && is_code(heading)) {
-                self.replace(|role, heading| role == selects && !is_code(heading), checks);
-            } else if !self.has(selects) && id != Column::Hotel {
-                self.replace(|role, it| role == checks && Column::named(it).is_none(), selects);
-            }
-        }
     }
 
     fn index(&mut self) -> Result<(), Refusal> {
@@ -304,8 +288,20 @@ impl Table {
                 _ => first_fault = first_fault.and(self.add(at).map_err(|it| it.in_column(at + 1))),
             }
         }
-        if self.across.is_some() {
+        if self.is_grid() {
             self.unit.get_or_insert(PriceUnit::Major);
+        }
+        let mut seen = HashSet::new();
+        let repeats = |at: &&usize| {
+            self.labels.get(at).is_some_and(|it| {
+                !seen.insert((&it.scope, it.topic().and_then(Role::field).unwrap_or("price")))
+            })
+        };
+        if let Some(&at) = self.cells.iter().find(repeats).filter(|_| !self.has_nights_across()) {
+            let detail =
+                message!("The header has the column `{name}` twice.", name = self.label(at));
+            return first_fault
+                .and(Err(Refusal::new("csv.duplicate_header", "", detail).in_column(at + 1)));
         }
         first_fault
     }
@@ -319,7 +315,9 @@ impl Table {
             _ => &[],
         };
         let taken = columns.iter().find(|it| self.position(**it).is_some()).map(|it| it.name());
-        if let Some(name) = taken.or_else(|| self.find(role).and(role.field())) {
+        if let Some(name) =
+            taken.or_else(|| self.find(role).filter(|_| role != Role::Label).and(role.field()))
+        {
             let detail = message!("The header has the column `{name}` twice.", name);
             return Err(Refusal::new("csv.duplicate_header", &format!("/{name}"), detail));
         }
@@ -338,18 +336,18 @@ impl Table {
     fn check_complete(&self, reading: &Reading) -> Result<(), Refusal> {
         let has = |column| self.position(column).is_some();
         let after_last = self.roles.len() + 1;
-        let has_target = has(Column::Hotel) || self.names_room_type() || self.is_sheet_room_type;
-        let has_nights = |column| has(column) || self.across == Some(Across::Dates);
-        let mut missing = [Column::From, Column::To].into_iter().filter(|it| !has_nights(*it));
-        if let Some(column) = if has_target { missing.next() } else { Some(Column::RoomType) } {
-            let detail = message!("The header lacks the column `{name}`.", name = column.name());
-            let refusal = Refusal::new("csv.missing_header", &column.pointer(), detail);
-            return Err(refusal.in_column(after_last));
-        }
         // One row of a grid makes many lines, which can neither share a number nor count as one.
-        if self.across.is_some() && (has(Column::Seq) || reading.options.is_line_by_line) {
+        if self.is_grid() && (has(Column::Seq) || reading.options.is_line_by_line) {
             let detail = "A grid cannot be read here. Write a row for each range of nights.";
             return Err(Refusal::new("csv.grid", "", detail).in_column(1));
+        }
+        // The prices of the seasons would replace it.
+        let has_seasons = self.has_across("date") && !self.has_nights_across();
+        if let Some(at) = self.position(Column::Price)
+            && has_seasons
+            && self.topic.is_none_or(|it| it == Role::PRICE)
+        {
+            return Err(self.question(at, &Label { lacks_year: true, ..Label::default() }));
         }
         let has_currency = has(Column::Currency)
             || self.currency.or(reading.options.currency).or(reading.caption.currency).is_some()
@@ -359,6 +357,23 @@ impl Table {
         }
         Ok(())
     }
+}
+
+impl SheetStart {
+    /// About a sheet whose values cannot be read.
+    pub fn question(&self) -> Doubt {
+        let detail = "It has values, but no table with room types and dates. Choose to leave it out, or add the headings.";
+        Doubt::question(&shortened(&self.name), &[Choices::SKIP], detail)
+    }
+}
+
+/// As [`Table::place`].
+pub fn place(sheet: Option<&SheetStart>, number: u64, refusal: &mut Refusal) -> u64 {
+    let Some(sheet) = sheet else { return number };
+    let name = shortened(&sheet.name);
+    refusal.message = message!("Sheet `{name}`: {@why}", name, why = refusal.message);
+    refusal.detail = refusal.message.to_string();
+    number.saturating_sub(sheet.number)
 }
 
 pub(super) fn without_dates() -> Refusal {

@@ -2,6 +2,8 @@
 
 mod files;
 mod forms;
+mod layouts;
+mod random_layouts;
 
 use super::*;
 use crate::ari::Line;

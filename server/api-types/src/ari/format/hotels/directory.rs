@@ -3,7 +3,7 @@
 //! **Invariant:** a name stands for an id only if nothing else has it, and a line that names a room
 //! type or a plan never applies to more than that.
 
-use std::collections::HashMap;
+use std::collections::{HashMap, HashSet};
 
 use holdfast_engine::Reader;
 use holdfast_engine::ari::LineRefusal;
@@ -37,6 +37,8 @@ pub struct RatePlanEntry {
     pub code: Option<String>,
     /// Its prices follow another plan, so it takes none.
     pub is_derived: bool,
+    /// The adults that the price of a night is for.
+    pub base_adults: u8,
 }
 
 impl Directory {
@@ -48,6 +50,7 @@ impl Directory {
                 name: plan.draft.name.clone(),
                 code: codes.get(&plan.id.to_string()).cloned(),
                 is_derived: plan.draft.derived_from.is_some(),
+                base_adults: plan.draft.occupancy.base.unwrap_or(room_type.draft.max_adults),
             });
             RoomTypeEntry {
                 id: room_type.id.to_string(),
@@ -103,6 +106,13 @@ impl Spellings {
     }
 }
 
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Named {
+    Hotel,
+    RoomType,
+    RatePlan,
+}
+
 /// A directory, prepared for looking names up.
 pub struct Index {
     pub directory: Directory,
@@ -110,6 +120,7 @@ pub struct Index {
     room_types: Spellings,
     /// By the position of the room type.
     rate_plans: Vec<Spellings>,
+    any_rate_plan: HashSet<String>,
 }
 
 impl Index {
@@ -126,7 +137,25 @@ impl Index {
             }
             rate_plans.push(plans);
         }
-        Self { directory, hotel, room_types, rate_plans }
+        let any_rate_plan = rate_plans.iter().flat_map(|plans| plans.0.keys().cloned()).collect();
+        Self { directory, hotel, room_types, rate_plans, any_rate_plan }
+    }
+
+    /// What has a name or a code with this [`name_key`].
+    pub fn named(&self, key: &str) -> Option<Named> {
+        let all = [
+            (Named::RoomType, self.room_types.0.contains_key(key)),
+            (Named::RatePlan, self.any_rate_plan.contains(key)),
+            (Named::Hotel, self.hotel.0.contains_key(key)),
+        ];
+        all.into_iter().find_map(|(named, has_it)| has_it.then_some(named))
+    }
+
+    /// That of a line with ids.
+    pub fn rate_plan(&self, line: &Line<'_>) -> Option<&RatePlanEntry> {
+        let mut room_types = self.directory.room_types.iter();
+        let room_type = room_types.find(|it| Some(&*it.id) == line.room_type.as_deref())?;
+        room_type.rate_plans.iter().find(|it| Some(&*it.id) == line.rate_plan.as_deref())
     }
 
     pub fn has_room_type(&self, text: &str) -> bool {
@@ -134,8 +163,7 @@ impl Index {
     }
 
     pub fn has_rate_plan(&self, text: &str) -> bool {
-        let key = name_key(text);
-        self.rate_plans.iter().any(|plans| plans.0.contains_key(&key))
+        self.any_rate_plan.contains(&name_key(text))
     }
 
     /// Whether it names a plan, and the hotel also has plans that it does not name.

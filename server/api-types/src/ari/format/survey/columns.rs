@@ -4,8 +4,7 @@
 
 use crate::ari::Refusal;
 use crate::ari::format::csv::{
-    Across, Cells, Reading, Role, Row, Table, is_closed, is_condition, meaning, nearest_fields,
-    shortened,
+    Cells, Reading, Role, Row, Table, is_closed, is_condition, meaning, nearest_fields, shortened,
 };
 use crate::ari::format::hotels::is_id;
 use crate::ari::format::limits::COLUMNS_LISTED_MAX;
@@ -13,7 +12,7 @@ use crate::import::{ColumnMeaning, UnderstoodColumn};
 use crate::typed;
 
 const ROOMS: &[&str] = &["allotment", "available"];
-const NUMBERS: &[&str] = &["price", "allotment", "min_stay_arrival"];
+const NUMBERS: &[&str] = Role::NUMBERS;
 
 #[derive(Default)]
 pub struct Columns {
@@ -36,7 +35,7 @@ impl Columns {
         self.fault.get_or_insert_with(|| placed(table, number, refusal));
     }
 
-    pub fn begin(&mut self, table: &Table) {
+    pub fn begin(&mut self, table: &Table, reading: &mut Reading) {
         self.has_example = vec![false; table.roles.len()];
         self.is_asked = vec![false; table.roles.len()];
         if let Some(fault) = &table.fault {
@@ -53,7 +52,7 @@ impl Columns {
                 _ => Vec::new(),
             };
             if !near.is_empty() {
-                self.ask(table, at, &near);
+                self.ask(table, at, &near, reading);
             }
         }
     }
@@ -74,9 +73,17 @@ impl Columns {
                 continue;
             }
             if let Some(candidates) = candidates(text, row, reading) {
-                self.ask(table, at, candidates);
+                let label = reading.label(&table.headings[at], true);
+                let candidates: &[&str] = match candidates {
+                    NUMBERS if label.lacks_dates() && !table.has_dated_rows() => &[],
+                    NUMBERS if label.is_extra && !typed::is_signed(text) => &[],
+                    // Choosing `price` would drop what the heading says.
+                    NUMBERS if !label.scope.is_empty() => &["grid"],
+                    _ => candidates,
+                };
+                self.ask(table, at, candidates, reading);
             } else if table.status == Some(at) || is_first && is_condition(&table.headings[at]) {
-                self.ask(table, at, &[]);
+                self.ask(table, at, &[], reading);
             }
         }
     }
@@ -112,13 +119,13 @@ impl Columns {
         }
     }
 
-    fn ask(&mut self, table: &Table, at: usize, candidates: &[&str]) {
+    fn ask(&mut self, table: &Table, at: usize, candidates: &[&str], reading: &mut Reading) {
         self.is_asked[at] = true;
         self.question.get_or_insert_with(|| {
             placed(
                 table,
                 table.number,
-                table.roles[at].question(&table.label(at)).in_column(at + 1),
+                table.question(at, &reading.label(&table.headings[at], true)),
             )
         });
         if let Some(column) = self.entry(table, at) {
@@ -129,7 +136,7 @@ impl Columns {
     /// `None` if the list is full.
     fn entry(&mut self, table: &Table, at: usize) -> Option<&mut UnderstoodColumn> {
         let role = table.roles[at];
-        if role == Role::Cell && table.across == Some(Across::Dates) {
+        if role == Role::Cell && table.has_nights_across() {
             let first = *table.cells.first()?;
             return self.find_or_add(
                 first,

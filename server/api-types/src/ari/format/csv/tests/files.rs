@@ -21,6 +21,7 @@ pub fn context() -> Context {
         name: name(th, en),
         code: Some(en[..2].to_uppercase()),
         is_derived: en == "Saver",
+        base_adults: if id == "bb" { 2 } else { 3 },
     };
     let room_type = |id: &str, th: &str, en: &str, code: &str, rate_plans| RoomTypeEntry {
         id: id.to_owned(),
@@ -91,12 +92,23 @@ pub fn read(
 
 /// Such as `villa/flex 08-03..08-06 price=240000`.
 fn short(line: &Line<'_>) -> String {
+    if line.currency.as_deref().is_some_and(|it| it != "THB") {
+        return "currency.mismatch".to_owned();
+    }
     let room_type = line.room_type.as_deref().unwrap_or_default();
     let plan = line.rate_plan.as_deref().unwrap_or_default();
     let mut text =
         format!("{room_type}/{plan} {}..{}", &*line.from, &*line.to).replace("2027-", "");
     let json = serde_json::to_value(line).unwrap();
-    for field in ["days", "allotment", "available", "price", "min_stay_arrival", "closed"] {
+    for field in [
+        "days",
+        "allotment",
+        "available",
+        "price",
+        "occupancy_prices",
+        "min_stay_arrival",
+        "closed",
+    ] {
         if let Some(value) = json.get(field) {
             text += &format!(" {field}={value}").replace('"', "");
         }
@@ -105,11 +117,11 @@ fn short(line: &Line<'_>) -> String {
 }
 
 /// `@3` is 3 August 2027.
-fn dated(text: &str) -> Vec<u8> {
+pub fn dated(text: &str) -> Vec<u8> {
     text.replace('@', "2027-08-0").into_bytes()
 }
 
-fn plain(text: &str) -> String {
+pub fn plain(text: &str) -> String {
     read(options(), &Choices::default(), context(), &dated(text)).0.join("; ")
 }
 
@@ -154,7 +166,7 @@ fn rows_and_grids_write_what_they_say_or_nothing() {
         ("Room,Date,Rooms,Cost\nGV,@3,7,\nGV,@4,,12", "csv.unknown_header"),
         ("Room,Date,Rooms,Prise\nGV,@3,7,", "csv.unknown_header"),
         ("Room,Date,Closed,Tarif\nTW,@3,Y,Breakfast", "csv.unknown_header"),
-        ("Room,Date,Rate (weekend)\nGV,@3,900", "csv.unknown_header"),
+        ("Room,Date,Rate (weekend)\nGV,@3,900", "csv.unclear"),
         ("Room,Date,Rate,Price\nGV,@3,900,800", "csv.duplicate_header"),
         ("Room,Date,Rate\nGV,@3,\"9,50\"\nGV,@4,9.50", "csv.decimal_conflict"),
         (
@@ -185,7 +197,7 @@ fn rows_and_grids_write_what_they_say_or_nothing() {
 #[test]
 fn a_column_is_read_if_it_has_one_meaning_and_asked_about_if_it_may_narrow_its_rows() {
     for (file, wanted) in [
-        ("Room,Date,Occupancy,Rate\nGV,@3,Single,900", "csv.unknown_header"),
+        ("Room,Date,Occupancy,Rate\nGV,@3,Double,900", "villa/flex 08-03..08-03 price=90000"),
         ("Room,Date,ช่องทาง,Rooms\nGV,@3,Agoda,2", "csv.unknown_header"),
         ("Room,Date,Meal Plan,Rooms\nGV,@3,,2", "villa/ 08-03..08-03 allotment=2"),
         ("Room,Date,What,Amount\nGV,@3,Allotment,7", "csv.unknown_header"),
@@ -209,12 +221,9 @@ fn a_column_is_read_if_it_has_one_meaning_and_asked_about_if_it_may_narrow_its_r
 #[test]
 fn what_stands_around_a_row_neither_widens_nor_hides_it() {
     for (file, wanted) in [
-        ("Room,Date,Closed\nBreakfast\nTW,@3,Y", "3 ari.rate_plan_required"),
-        ("Plan: Breakfast\nRoom,Date,Rate\nGV,@3,900", "3 ari.rate_plan_required"),
-        (
-            "Weekend rates\nRoom,From,To,Rate\nGV,@1,@9,900\nGV,@6,@7,900",
-            "3 field.missing; villa/flex 08-06..08-07 price=90000",
-        ),
+        ("Room,Date,Closed\nBreakfast\nTW,@3,Y", "twin/bb 08-03..08-03 closed=true"),
+        ("Plan: Breakfast\nRoom,Date,Rate\nGV,@3,900", "villa/Breakfast 08-03..08-03 price=90000"),
+        ("Weekend rates\nRoom,From,To,Rate\nGV,@1,@9,900\nGV,@6,@7,900", "csv.unclear"),
         (
             "Room,Date,Rooms\nGV,@3,7\n,@4,7",
             "villa/ 08-03..08-03 allotment=7; 3 ari.room_type_required",

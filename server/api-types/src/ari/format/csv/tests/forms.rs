@@ -95,7 +95,10 @@ fn a_table_in_any_form_reads_back_the_same() {
     let config = Config { cases: 300, failure_persistence: None, ..Config::default() };
     let mut runner =
         TestRunner::new_with_rng(config, TestRng::deterministic_rng(RngAlgorithm::ChaCha));
-    let result = runner.run(&tables, |(rows, form)| {
+    let result = runner.run(&tables, |(mut rows, form)| {
+        // Two notes for one night cause a question.
+        let note = rows[0].4;
+        rows.iter_mut().for_each(|row| row.4 = (note + row.0) % NOTES.len());
         let file = write(&rows, form);
         let wanted = rows.iter().map(|&(room_type, offset, rooms, satang, _)| {
             let id = ROOM_TYPES[room_type][0];

@@ -45,18 +45,11 @@ impl Period {
     pub fn within(text: &str, [first, last]: [Night; 2]) -> Option<Self> {
         let years = (first.date().year()..=last.date().year()).take(4);
         let all = years.filter_map(|year| Self::parse(&format!("{text} {year}")));
-        let mut inside = all.map(Self::in_only_order).filter(|it| it.is_within([first, last]));
+        let mut inside = all.filter(|it| it.is_within([first, last]));
         // `Aug-27` may be a day or a month.
         let may_be_month =
             month_at(text).is_some_and(|(_, rest)| rest.len() == 3 && rest.starts_with('-'));
         inside.next().filter(|_| inside.next().is_none() && !may_be_month)
-    }
-
-    /// One end may show the order of day and month for both.
-    fn in_only_order(self) -> Self {
-        let [dmy, mdy] = [DateOrder::Dmy, DateOrder::Mdy].map(|it| self.nights(Some(it)).ok());
-        let ends = dmy.xor(mdy).map(|nights| nights.map(|it| it.to_string()));
-        ends.map_or(self, |ends| Self { ends, borrows_year: false })
     }
 
     /// Whether a run of letters can be a part of one.
@@ -102,8 +95,11 @@ impl Period {
         Ok([first, last])
     }
 
+    /// Whatever the order of day and month turns out to be.
     pub fn is_within(&self, [first, last]: [Night; 2]) -> bool {
-        self.nights(None).is_ok_and(|[from, to]| first <= from && to <= last)
+        let readings = [DateOrder::Dmy, DateOrder::Mdy].map(|it| self.nights(Some(it)).ok());
+        let mut valid = readings.into_iter().flatten().peekable();
+        valid.peek().is_some() && valid.all(|[from, to]| first <= from && to <= last)
     }
 
     /// Whether `outer` is only its heading: it has all of it, or is a month that has some of it.

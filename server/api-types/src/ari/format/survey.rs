@@ -249,6 +249,7 @@ impl Survey {
             self.evidence.columns.list_candidate(table, below);
         } else if let Some((table, _)) = self.table.clone()
             && self.understood.header_row.is_none()
+            && !self.scanner.reading.caption.is_skipping()
         {
             self.note_table(&table);
         }

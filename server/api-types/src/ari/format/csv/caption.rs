@@ -48,6 +48,9 @@ impl Caption {
             self.outline.truncate(self.outline.iter().take_while(|it| it.is_some()).count());
         }
         match title.answer {
+            Some(Role::Ignored) if self.scope.periods.is_empty() => {
+                self.outline.extend((!scope.is_empty()).then_some(Some(scope)))
+            }
             Some(Role::Ignored) => {}
             Some(Role::Skipped) => self.outline.extend((!self.is_skipping()).then_some(None)),
             Some(_) if scope.is_empty() => self.outline.clear(),

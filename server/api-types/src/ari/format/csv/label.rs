@@ -236,7 +236,11 @@ fn longest_phrase(
                 .map(Phrase::Name)
                 .or(word.map(Phrase::Word)),
         };
-        let is_date = may_be_date && token.class != Class::Symbol;
+        // In `11/6 - 30/6 11/9 - 30/9`, the second 11 is no year.
+        let goes_on = token.class == Class::Digits
+            && matches!(text.as_bytes()[token.span.end..], [b'/' | b'.', b'0'..=b'9', ..])
+            && token.key.len() <= 2;
+        let is_date = may_be_date && token.class != Class::Symbol && !goes_on;
         let phrase = phrase
             .or_else(|| counted(&tokens[..length]))
             .or_else(|| is_date.then(|| dated(written, tokens.get(length), around))?)

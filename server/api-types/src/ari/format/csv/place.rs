@@ -159,6 +159,13 @@ impl<'a> Row<'a> {
                     );
                     return Err(Refusal::new("date.invalid", "", detail));
                 }
+                if !label.scope.is_empty() && label.has_unknown_words {
+                    let detail = message!(
+                        "A part of `{text}` was not understood. Leave only the dates or the days in its cell.",
+                        text = shortened(text)
+                    );
+                    return Err(Refusal::new("date.invalid", "", detail));
+                }
                 Some(label).filter(|it| !it.scope.is_empty() && it.is_understood())
             }
             Role::Field(Column::Days) if typed::weekdays(text).is_none() => {

@@ -338,7 +338,7 @@ impl Scanner {
             Refusal::new("csv.empty", "", detail).in_column(1)
         };
         let missing = || {
-            let detail = message!("The header lacks the column `{name}`.", name = "room_type");
+            let detail = "No row is a header. Name the columns above the values, as in `Room Type, From, To, Rate`.";
             Refusal::new("csv.missing_header", "/room_type", detail).in_column(1)
         };
         let Some((table, _)) = &self.candidate else {

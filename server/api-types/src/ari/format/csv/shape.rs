@@ -141,6 +141,7 @@ impl Row<'_> {
         }
         let is_placed = self.filled().any(|at| role(at).is_target() || role(at).is_date());
         let is_meant = looks_like_values(self.text)
+            || reading.caption.scope.room_type.is_some() && has_amount(&[self.field(Column::From)])
             || self.filled().any(|at| is_value(&at))
                 && (typed::is_date(self.field(Column::To)) || reading.is_room_type(room_type));
         !(is_meant || has_values && is_placed)

@@ -6,8 +6,9 @@
 use holdfast_engine::money::Currency;
 
 use super::doubt::Doubt;
+use super::headings::key;
 use super::label::Label;
-use super::scope::Scope;
+use super::scope::{Party, Scope};
 use super::table::SheetStart;
 use super::{Column, Role, Table};
 use crate::ari::Refusal;
@@ -37,12 +38,19 @@ impl Title {
     /// The parts that count for the rows below it. Unknown words leave only its dates.
     pub fn scope(&self) -> Scope {
         let label = &self.label;
+        let dates = || Scope { periods: label.scope.periods.clone(), ..Scope::default() };
         let mut scope = match self.answer {
+            Some(Role::Ignored) if label.topics.contains(&Role::PRICE) && !self.is_exception() => {
+                dates()
+            }
             Some(Role::Ignored | Role::Skipped) => return Scope::default(),
             Some(_) => return label.scope.clone(),
             None if label.is_qualified() || label.has_amount => return Scope::default(),
-            None if label.has_unknown_words => {
-                Scope { periods: label.scope.periods.clone(), ..Scope::default() }
+            // A single room may be one room of a house.
+            None if label.has_unknown_words
+                || label.scope.party != Party::ANY && key(&self.text).contains("singleroom") =>
+            {
+                dates()
             }
             None => label.scope.clone(),
         };
@@ -145,8 +153,11 @@ impl Title {
 
     fn doubt_alone(&self) -> Option<Doubt> {
         let label = &self.label;
-        let sheet = self.sheet.as_ref().filter(|_| !self.is_name_of_sheet())?;
-        if label.has_amount && (!label.scope.is_empty() || label.lacks_year) && !label.is_stamp {
+        if let Some(sheet) = self.sheet.as_ref().filter(|_| !self.is_name_of_sheet())
+            && label.has_amount
+            && (!label.scope.is_empty() || label.lacks_year)
+            && !label.is_stamp
+        {
             return Some(sheet.question());
         }
         self.warning_if(

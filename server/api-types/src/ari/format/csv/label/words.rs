@@ -53,7 +53,7 @@ const WORDS: [(Word, &str); 22] = [
     (Word::Including, "incl|include|includes|including|inclusive of|รวม"),
     (
         Word::Season,
-        "low|high|peak|mid|shoulder|green|off|super|regular|normal|summer|winter|spring|autumn|rainy|festive|โลว์|ไฮ|พีค|ปกติ",
+        "low|lowest|high|highest|peak|mid|middle|main season|early season|late season|shoulder|green|off|super|regular|normal|summer|winter|spring|autumn|rainy|festive|โลว์|ไฮ|พีค|ปกติ",
     ),
     (
         Word::Topic(Role::Field(Column::Price)),

@@ -30,7 +30,11 @@ impl Table {
         }
         self.find_cells(reading);
         if !self.has_part("date") {
-            let is_open = |at: &usize| reading.said(&self.label(*at)).is_none();
+            let is_dated = !reading.caption.scope.periods.is_empty();
+            let is_open = |at: &usize| {
+                reading.said(&self.label(*at)).is_none()
+                    && !(is_dated && self.roles[*at] == Role::Field(Column::Days))
+            };
             let named = |word| {
                 (0..self.roles.len()).filter(is_open).find(|at| key(&self.headings[*at]) == word)
             };

@@ -54,6 +54,16 @@ fn each_part_of_a_price_comes_from_its_row_its_headings_a_title_or_its_sheet() {
             "Garden Villa May 2027\nWeekdays,,Weekends and holidays,\n1 person,2 persons,1 person,2 persons\n4000,4500,4400,4900",
             "csv.unknown_header",
         ),
+        (
+            "Rates 2027\nRoom,From 01/01 to 8/01,From 09/01 to 31/05\nGV,1450,1320",
+            "01-01..01-08 145000; 01-09..05-31 132000",
+        ),
+        (
+            "Rates 2027\nPeriod,Garden Villa\nHighest season 11/6 - 30/6 11/9 - 30/9,1580",
+            "06-11..06-30 158000; 09-11..09-30 158000",
+        ),
+        ("Rates 1 May - 31 Oct 2027\nRoom,Day,Rate\nGV,Sun-Thu,2400\nGV,Fri-Sat,2900", WEEK),
+        ("Garden Villa\nSeason,Night,Rate\nGreen,฿1400", "3 date.invalid"),
         ("$L,Rate,Per\n$S,9000,week", "csv.unknown_header"),
         ("$L,Rate,Notes\n$S,900,ยกเลิก", "csv.unclear"),
         ("Public holidays only\n$L,Rate\n$S,900", "csv.unclear"),
@@ -70,6 +80,7 @@ fn each_part_of_a_price_comes_from_its_row_its_headings_a_title_or_its_sheet() {
 #[test]
 fn what_may_change_a_price_is_asked_about_and_every_answer_works() {
     let dollars = "All rates in US Dollars";
+    let single = "Single Room Rates 1 May - 31 Oct 2027";
     let mut wrong = Vec::new();
     for (file, subject, answer, wanted) in [
         (
@@ -81,6 +92,7 @@ fn what_may_change_a_price_is_asked_about_and_every_answer_works() {
         ("$L,Rate\n$S,2400\nAgents\n$L,Rate\n$S,600", "Agents", "skip", "S 240000"),
         (&format!("{dollars}\n$L,Rate\n$S,70"), dollars, "skip", ""),
         ("$L,Rate,Remark\n$S,2400,Sun-Thu\n$S,2900,Fri-Sat", "Remark", "label", WEEK),
+        (&format!("{single}\nRoom,Rate\nGV,900"), single, "skip", ""),
         ("$L,Weekday,Weekend\n$S,2400,2900", "Weekend", "fri sat", WEEK),
         ("$L,Rate\n$S,2400\nRates are per person", "Rates are per person", "ignore", "S 240000"),
         ("$L,Rate\n$S,2400\nFri-Sat +500", "Fri-Sat +500", "ignore", "S 240000"),

@@ -289,6 +289,7 @@ pub const WORDS: &[(&str, &str, Form)] = &[
     ("VerifyBody.token", "The token from the mail.", Pattern("^hfv_[0-9a-f]{80}$")),
     ("object", "The upload's id.", Id("upl")),
     ("parameter.columns", "What a column means.", Text(3, 1_024)),
+    ("ImportQuestion.cause", "Where and why it is asked.", Plain),
     ("ImportUnderstood.charset", "The encoding of the text.", Plain),
     ("ImportUnderstood.dates", "The order of day and month.", Plain),
     ("ImportUnderstood.decimal", "The decimal mark.", Plain),

@@ -50,7 +50,7 @@ async fn moment(partner: &Client, hotel: &Hotel) -> (String, String) {
     let calendar = export(partner, &path).await;
     let is_later = async || wall_clock_ms() > now;
     until("the millisecond is over", is_later).await;
-    (format!("{path}&as_of={}", instant::utc(LogTimeMs(now))), calendar)
+    (format!("{path}&as_of={}", instant::utc(LogTimeMs(now)).replace('+', "%2B")), calendar)
 }
 
 async fn export(partner: &Client, path: &str) -> String {

@@ -119,6 +119,13 @@ pub(super) fn after_one_of<'a>(text: &'a str, words: &[&str]) -> Option<&'a str>
 
 /// A Latin word must end there. A Thai one need not, and may have the dots of an abbreviation.
 fn after<'a>(text: &'a str, word: &str) -> Option<&'a str> {
+    // A label is compared with hundreds of words, and its first byte rules out most.
+    if let ([own, ..], [wanted, ..]) = (text.as_bytes(), word.as_bytes())
+        && *own | 0x20 != *wanted | 0x20
+        && !matches!(own, b'.' | b' ')
+    {
+        return None;
+    }
     if word.starts_with(|first: char| first.is_ascii()) {
         let (start, rest) = text.split_at_checked(word.len())?;
         let is_word = start.eq_ignore_ascii_case(word)

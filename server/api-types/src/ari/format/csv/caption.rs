@@ -49,7 +49,7 @@ impl Caption {
         }
         match title.answer {
             Some(Role::Ignored) if self.scope.periods.is_empty() => {
-                self.outline.extend((!scope.is_empty()).then_some(Some(scope)))
+                self.outline.extend((!scope.is_empty()).then_some(Some(scope)));
             }
             Some(Role::Ignored) => {}
             Some(Role::Skipped) => self.outline.extend((!self.is_skipping()).then_some(None)),

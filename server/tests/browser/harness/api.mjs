@@ -83,7 +83,7 @@ export function apiOf(node) {
     async ari(who, lines) {
       const body = lines.map((line, at) => `${JSON.stringify({ seq: at + 1, ...line })}\n`).join('');
       const answer = await api.post(who, `/v1/ari?source=s${unique()}`, body, { 'content-type': 'application/x-ndjson' });
-      assert.doesNotMatch(answer, /"code"/);
+      assert.match(answer, /"stale":0,"rejected":0,"complete":true/);
     },
 
     /** A hotel on sale in Phuket, in the shape of `demo.hotel`; each room type sleeps four and has one plan. */

@@ -152,7 +152,7 @@ export default async function ({ open, check, t, phone, api, demo, day, until, a
   assert.deepEqual((await page.locator('#errors td').allInnerTexts()).slice(0, 2), ['3', 'E (allotment)']);
   await page.getByRole('link', { name: t('More changes') }).click();
   await page.getByText(t('Changes {0} to {1} of {2}', 101, 120, 120)).waitFor();
-  assert.deepEqual(await page.locator('td strong').allInnerTexts(), Array(20).fill('77'));
+  assert.deepEqual(await page.locator('[aria-labelledby=changes] td strong').allInnerTexts(), Array(20).fill('77'));
   await check(page, 'import-check');
   assert.notDeepEqual(await stored(220, 220, 'allotment'), [77]);
   const checked = new URL(page.url());
@@ -161,6 +161,13 @@ export default async function ({ open, check, t, phone, api, demo, day, until, a
   await until('the import', async () => (await stored(220, 220, 'allotment'))[0] === 77);
   const [report] = await Promise.all([page.waitForEvent('download'), page.getByRole('link', { name: t('Download the report') }).click()]);
   assert.match(await readFile(await report.path(), 'utf8'), /^rejected,3,5,/m);
+  await page.getByRole('link', { name: t('Undo the import') }).click();
+  await button(page, 'Undo the import').waitFor();
+  await check(page, 'import-undo');
+  await button(page, 'Undo the import').click();
+  await page.getByText(t('Values that were put back: {0}.', 120)).waitFor();
+  await page.goto(`${base}/calendar/history`);
+  await check(page, 'history');
   await page.goto(`${base}/import`);
   assert.equal(await page.locator('tbody tr').count(), 6);
   await check(page, 'import');

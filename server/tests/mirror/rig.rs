@@ -149,7 +149,6 @@ impl Rig {
         loop {
             let block = feed.after_blocking(after).unwrap();
             all.extend(block.iter().map(|raw| raw.unwrap().change().unwrap()));
-            all.retain(|change| !change.what.kind().is_bookkeeping());
             after = block.next_after;
             if block.is_newest {
                 return all;
@@ -175,7 +174,8 @@ impl Rig {
 
     /// Every row is the engine's, and every change is in the audit log once.
     pub async fn is_equal(&self) {
-        let changes = self.changes_after(Position::START);
+        let mut changes = self.changes_after(Position::START);
+        changes.retain(|change| !change.what.kind().is_bookkeeping());
         self.has_equal_state().await;
         let all: Vec<_> = changes.iter().map(|it| it.position.to_string()).collect();
         let last = all.last().unwrap();

@@ -43,6 +43,8 @@ fn kind_of(path: &str) -> String {
             "diagnostics"
         }
         ("refusals", _) => "diagnostics",
+        // It is derived from the audit trail, and is harmed together with it.
+        ("log/audit-index", _) => "hfaudit",
         ("log", "guard") => name,
         ("log/snapshots/0", "hfsnap" | "hfseg" | "hfcold")
         | ("log/feed/0", "hffeed")

@@ -82,7 +82,7 @@ pub(crate) fn hold(key: u128, nights: Range<u16>, quantity: u16, ttl_s: u32) -> 
         hotel: HOTEL,
         principal: ADMIN,
         stay: stay(nights),
-        lines,
+        lines: vec![line],
         ttl_s,
         expected_total: None,
         client_reference: None,
@@ -135,14 +135,7 @@ pub(crate) fn founding(rooms: u16) -> Vec<Command> {
         |status| Verb::SetHotelStatus(SetHotelStatus { hotel: HOTEL, principal: ADMIN, status });
     let (id, hotel, principal) = (RoomTypeId(1), HOTEL, ADMIN);
     let mut verbs = vec![Verb::Genesis(Genesis { horizon_nights: 30, quota: <_>::default() })];
-    let mut lines = vec![line];
     if Switch::of_world() == Switch::AtFounding {
-        // One more night gets a price, and loses it again.
-        let to = line.to.plus(1);
-        let priced = Change { allotment: None, ..line.change };
-        lines.push(Line { seq: 2, to, change: priced, ..line });
-        let change = Change { clear: holdfast_engine::ari::Rules::PRICE, ..Change::default() };
-        lines.push(Line { seq: 3, from: to, to, change, ..line });
         let able = Able::default();
         let newest = |of| Verb::SetVersion(SetVersion { of, version: able.newest(of) });
         verbs.extend(Versioned::ALL.map(newest));
